@@ -71,6 +71,7 @@ func runExplain(env *environment, fs *flag.FlagSet, args []string) (int, error) 
 	if err != nil {
 		return 0, err
 	}
+	config.AsGateway()
 	x, err := config.Explain(&request)
 	if err != nil {
 		return 0, err

@@ -41,6 +41,7 @@ func TestExplainAgreesWithHandler(t *testing.T) {
 		}
 		c, err := engine.Load(&set, nil)
 		require.NoError(t, err)
+		c.AsGateway()
 		s, problems := dialects.Load(&set, nil, nil)
 		require.Equal(t, len(c.Problems), len(problems), file)
 		var got proxied

@@ -103,6 +103,9 @@ func (f *lintFlags) find(env *environment, all []codes.Code) ([]lint.Diagnostic,
 	}
 	stop := term.Busy(env.stderr, "locating the findings")
 	engine.CheckExportTo(config.Set)
+	if !f.keepController {
+		config.Problems = slices.Concat(config.Problems, config.Refusals)
+	}
 	found := append(lint.Run(config), aboutMesh...) // Run knows what the mesh has found in the objects
 	if f.keepController {
 		found = lint.ForController(config, found)

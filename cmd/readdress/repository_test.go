@@ -148,7 +148,7 @@ func TestRepository(t *testing.T) {
 		"Service of a chart":      {tree{"a.yaml": release, "b.yaml": service, "c.yaml": apiIngress}, "", "may provide it", false},
 		"redirect":                {tree{"a.yaml": service, "b.yaml": edited(apiIngress, "team: shop", nginxKey+"permanent-redirect: https://b.example$request_uri")}, "", "forwards no request", false},
 		"tuning":                  {tree{"a.yaml": policy + "tls: {minVersion: '1.3'}"}, "", "", false},
-		"client certificates":     {tree{"a.yaml": policy + "tls: {clientValidation: {}}"}, "warning manifest-guard", "", false},
+		"client certificates":     {tree{"a.yaml": policy + "tls: {clientValidation: {}}"}, "error guard-lost, warning manifest-guard", "", false},
 		"two Gateways":            {tree{"a.yaml": edited(apiRoute, "shop", "b"), "b.yaml": edited(apiRoute, "shop", "b", "name: api", "name: b", "edge", "lan")}, "", "one proxy serves both", false},
 		"two classes":             {tree{"a.yaml": of("a", "kong"), "b.yaml": of("b", "traefik")}, "", "one proxy serves both", false},
 		"two of one class":        {tree{"a.yaml": of("a", "kong"), "b.yaml": of("b", "traefik"), "c.yaml": of("c", "traefik")}, "warning shadowed", "b.yaml:14", false},
@@ -313,10 +313,10 @@ func TestKeepController(t *testing.T) {
 		apiRoute + "    filters: [{type: URLRewite}]":                 "error gateway-filter",
 		annotated("backend-protocol: HTPS"):                           "warning nginx-backend-protocol",
 		annotated("auth-type: basci"):                                 "error nginx-access",
-		annotated("auth-ur: https://login.example/"):                  "warning nginx-unknown",
+		annotated("auth-ur: https://login.example/"):                  "error nginx-unknown",
 		expression("/api/("):                                          "error nginx-regex",
 		edited(apiIngress, "nginx", "ngnix"):                          "warning unmatched",
-		edited(apiIngress, "team: shop", "konghq.com/plugins: login"): "warning foreign-dialect",
+		edited(apiIngress, "team: shop", "konghq.com/plugins: login"): "error foreign-dialect",
 	} {
 		enterRepository(t, tree{"a.yaml": text})
 		exit, out := runInProcess("lint a.yaml")

@@ -96,6 +96,7 @@ func testTable(env *environment, name string, budget int, least float64, verbose
 	if err != nil {
 		return false, err
 	}
+	config.AsGateway()
 	stop := term.Busy(env.stderr, "running the cases")
 	coverage, dropped := engine.NewCoverage(config), lint.Dropped(config)
 	coverage.AddMissing(lint.Missing(config, dropped))

@@ -12,6 +12,7 @@ import (
 	"net"
 	"net/http"
 	"os"
+	"slices"
 	"strings"
 	"time"
 
@@ -38,6 +39,7 @@ type loader struct {
 	options     rewrite.Options
 	guard       *guard.Guard // nil unless policies are enforced
 	routeBudget int
+	handled     []string // the kinds and names of -handled
 
 	userFiles map[string]string // htpasswd files, by the name that logins give
 	users     map[string][]byte // their contents at the last load
@@ -113,6 +115,7 @@ func (l *loader) loadObjects(file string, set *manifests.Set) (*config, error) {
 		return nil, fmt.Errorf("%s: there is no Ingress, HTTPRoute or HTTPProxy in this manifest", file)
 	}
 	cluster, opts := set.Cluster(), &dialects.Options{RedirectHosts: l.options.AllowedHosts, RouteBudget: l.routeBudget}
+	opts.Handled = l.handledIn(set)
 	cluster.Rewrite, cluster.AssumePort = &l.options, l.assumePort
 	if l.guard != nil {
 		opts.Enforce = l.guard.Enforce
@@ -123,7 +126,18 @@ func (l *loader) loadObjects(file string, set *manifests.Set) (*config, error) {
 		p.Detail = p.Reword(optionFlags)
 		c.report(p.Severity, "%v: %v%s", set.Locate(p.Source, p.Origin), p, caret(set, p))
 	}
+	c.unfit = c.unfit || c.site.Err() != nil
 	return c, nil
+}
+
+// handledIn returns those values of -handled that name an unread policy. This program checks nothing itself,
+// so the name of any other guard would open its paths.
+func (l *loader) handledIn(set *manifests.Set) []string {
+	return slices.DeleteFunc(slices.Clone(l.handled), func(name string) bool {
+		return !slices.ContainsFunc(set.Problems, func(p manifests.Problem) bool {
+			return p.Code == manifests.CodeGuard && (p.Source.Kind == name || p.Source.Name == name)
+		})
+	})
 }
 
 // assumePort lets the Services that the file leaves out exist. A file often has only

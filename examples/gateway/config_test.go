@@ -291,3 +291,24 @@ func TestConfigMap(t *testing.T) {
 		}
 	}
 }
+
+func TestAManifestWithAnUnreadPolicyIsUnfitUnlessThatIsHandled(t *testing.T) {
+	const policy = "---\n{apiVersion: gateway.envoyproxy.io/v1alpha1, kind: SecurityPolicy, metadata: {name: staff}, spec: {targetRefs: [{name: a}], jwt: {}}}"
+	for handled, isUnfit := range map[string]bool{"SecurityPolicy": false, "staff": false, "other": true} {
+		c, err := (&loader{handled: []string{handled}}).load("m.yaml", []byte(routes("h /")+policy))
+		if err != nil || c.unfit != isUnfit {
+			t.Errorf("with -handled %s: %v, %+v", handled, err, c)
+		}
+	}
+}
+
+func TestHandledOpensNoGuardOfAnIngress(t *testing.T) {
+	const login = "metadata: {annotations: {nginx.ingress.kubernetes.io/auth-url: 'http://login/'}}\n"
+	c, err := (&loader{handled: []string{"auth-url"}}).load("m.yaml", []byte(routes("h /")+login))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if d, _ := decide(c, "http://h/"); d.Status != 500 {
+		t.Errorf("the request gets %+v", d)
+	}
+}

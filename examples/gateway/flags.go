@@ -55,6 +55,10 @@ func parseFlags() *settings {
 	flag.StringVar(&s.buffers.Dir, "buffer-dir", "", "`directory` for large buffered request bodies (default the temporary directory)")
 	flag.Int64Var(&s.buffers.Disk, "buffer-disk", 1<<30, "limit the files in -buffer-dir to this many `bytes`; negative for no files")
 	flag.IntVar(&s.loader.routeBudget, "route-budget", 0, "let the objects of a namespace multiply their paths to this many `routes`\n(default 25000); negative for no limit")
+	flag.Func("handled", "serve the manifest although it has an unread policy of this `kind or name`,\nbecause something else enforces it (repeatable)", func(v string) error {
+		s.loader.handled = append(s.loader.handled, v)
+		return nil
+	})
 	enforce := flag.Bool("enforce", false, "enforce source ranges, logins and limits, with the Secrets in the manifest\n(without it, a guarded path answers 500)")
 	flag.Func("htpasswd", "supply the users that the logins of entries name, as `name=file`\n(repeatable; needs -enforce)", func(v string) error {
 		name, file, _ := strings.Cut(v, "=")

@@ -9,7 +9,7 @@
 //
 // An invalid object or entry is reported and the others are served. SIGHUP reloads the file,
 // the certificates and the htpasswd files. The old routes stay if no Ingress, HTTPRoute or
-// HTTPProxy can be read from a manifest, if a file of entries has an error, or if the reload
+// HTTPProxy can be read from a manifest, if a file of entries has an error, if a guard may be lost, or if the reload
 // panics. SIGTERM gives requests and WebSockets ten seconds to finish.
 //
 // An Ingress with TLS usually redirects to https, which needs -cert and -key, or

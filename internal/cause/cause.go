@@ -122,3 +122,17 @@ func (e *Backend) Detail(outcome string) string {
 func (e *Backend) Answered(status int) string {
 	return e.Detail(fmt.Sprint("are answered with ", status))
 }
+
+// ErrUnknownKey is the cause of a key that the schema of its object does not have.
+var ErrUnknownKey = errors.New("the key is unknown")
+
+// An UnreadGuard is the cause of an annotation that is meant to keep clients out, but that the rewriter of its
+// object does not read. ingress.Translation.Validate closes the entries of that object.
+type UnreadGuard struct {
+	Key, Value string
+	// IsMisspelled closes even the entries that have another guard. That of another controller is usually
+	// a leftover beside its replacement.
+	IsMisspelled bool
+}
+
+func (g *UnreadGuard) Error() string { return "the guard " + g.Key + " is not read" }

@@ -68,7 +68,7 @@ func ModifyResponse(inverse func(*http.Response) rewrite.Inverse, more ...string
 	headers := mappedHeaders(more)
 	return func(res *http.Response) error {
 		claimBody(res.Request)
-		preventSniffing(res)
+		httpedit.PreventSniffing(res)
 		addVary(res)
 		wasRedirect := httpedit.IsRedirect(res.StatusCode) && len(res.Header["Location"]) > 0
 		headers.apply(res.Header, nil, inProxy, func() rewrite.Inverse { return inverse(res) })

@@ -24,6 +24,7 @@ var dialects, _ = controllers.Dialects()
 // no rewriters.
 type Dispatcher struct {
 	rewriters []Rewriter
+	isUsers   []bool // for each rewriter, whether it is not built in
 	known     []string
 	notes     []string
 }
@@ -99,6 +100,7 @@ func NewDispatcher(regs ...Registration) (*Dispatcher, error) {
 	})
 	for _, r := range kept {
 		d.rewriters = append(d.rewriters, r.Rewriter)
+		d.isUsers = append(d.isUsers, r.External || !slices.Contains(dialects, r.Rewriter.Name()))
 	}
 	return d, nil
 }
@@ -116,6 +118,9 @@ func (d *Dispatcher) Notes() []string {
 // collects the entries and problems. Ingresses take precedence by creation
 // time, namespace and name, regardless of their order in the slice. The input
 // is not modified, nil Ingresses are skipped, and c may be nil.
+//
+// If an Ingress asks a known controller for a login, a client certificate or a list of addresses, and a
+// rewriter that is not built in makes no guarded or closed entry of it, Dispatch closes its entries.
 func (d *Dispatcher) Dispatch(in []*Ingress, c *Cluster) *Result {
 	if d == nil || d.known == nil {
 		d = &Dispatcher{known: dialects}
@@ -167,6 +172,9 @@ func (d *Dispatcher) translate(in []*Ingress, c *Cluster) *Result {
 			return hostsWithExpressions(slices.Concat(won[:i], won[i+1:]))
 		})
 		t := r.Rewrite(won[i], &own)
+		if d.isUsers[i] {
+			t.Problems = slices.Concat(t.Problems, guardsUnreadBy(r, won[i], t.Entries))
+		}
 		lists = append(lists, t.Entries)
 		result.Problems, outside = append(result.Problems, t.Problems...), append(outside, t.Outside...)
 	}

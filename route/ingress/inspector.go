@@ -7,11 +7,6 @@ type inspector struct{}
 
 func init() { inspect.Register(inspector{}) }
 
-func (inspector) ProtectFrom(t *Translation, rivals rivalsByIndex, c *Cluster) {
-	t.protect(t.Outside, rivals, c.table(), c.ledger())
-	t.reportErrorPages(nil)
-}
-
 func (inspector) ProtectJoined(t *Translation, others []Entry, c *Cluster, addToLast lastTable) {
 	t.protectTable(others, c, addToLast)
 }

@@ -37,7 +37,7 @@ func dispatchOne(t *testing.T, class string, onIngress, onService map[string]str
 	return result.Entries[0].Backends[0].Invalid, result.Problems
 }
 
-// A guard closes the path under its own class, and gets a warning under any other.
+// A guard closes the path under its own class, and under any other, where it also gets a problem that says whose it is.
 func TestGuardsOfEveryPair(t *testing.T) {
 	type classes = []string
 	for _, g := range []struct {
@@ -69,14 +69,15 @@ func TestGuardsOfEveryPair(t *testing.T) {
 					onIngress, onService = onService, onIngress
 				}
 				closed, problems := dispatchOne(t, class, onIngress, onService)
-				require.Equal(t, slices.Contains(g.readBy, class), closed, problems)
-				if closed {
+				isRead := slices.Contains(g.readBy, class)
+				require.Equal(t, isRead || !g.onService, closed, problems)
+				if isRead {
 					return
 				}
 				require.Len(t, problems, 1)
-				assert.Equal(t, ingress.Warning, problems[0].Severity)
+				assert.Equal(t, closed, problems[0].Severity == ingress.Error)
 				assert.Equal(t, nginx.CodeForeign, problems[0].Code)
-				for _, text := range []string{g.key, g.owner, "the path is open"} {
+				for _, text := range []string{g.key, g.owner} {
 					assert.Contains(t, problems[0].Detail, text)
 				}
 			})
@@ -106,8 +107,8 @@ func TestNamesThatAreNotRead(t *testing.T) {
 		{"nginx", own + "add-base-url", "in version 0.22.0, so it has no effect: remove it"},
 		{"nginx", own + "use-http2", "only from its ConfigMap"},
 		{"nginx", own + "http-redirect-code", "only from its ConfigMap"},
-		{"nginx", own + "lua-resty-waf", "the path is open"},
-		{"kong", own + "lua-resty-waf", "the path is open"},
+		{"nginx", own + "lua-resty-waf", "does not read it"},
+		{"kong", own + "lua-resty-waf", "does not read it"},
 		{"nginx", shared + "rewrite-target", "write " + own + "rewrite-target"},
 		{"nginx", "kubernetes.io/ingress.allow-http", "GKE"},
 		{"haproxy", "networking.gke.io/v1beta1.FrontendConfig", "GKE"},

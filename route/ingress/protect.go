@@ -70,9 +70,9 @@ func (t *Translation) protectTable(others []Entry, c *Cluster, addToLast lastTab
 	// another table guards /admin but leaves /admin/logo open. In a single pass, that exception
 	// could be copied in front of the closed path, and would open it.
 	ledger := c.ledger()
-	t.protect(t.Outside, nil, c.table(), ledger)
+	t.protect(t.Outside, c.table(), ledger)
 	if len(others) > 0 {
-		t.protect(others, nil, c.table(), ledger)
+		t.protect(others, c.table(), ledger)
 	}
 	t.reportErrorPages(others)
 	for _, outside := range [][]Entry{t.Outside, others} {
@@ -82,14 +82,9 @@ func (t *Translation) protectTable(others []Entry, c *Cluster, addToLast lastTab
 	}
 }
 
-// If a guarded path is malformed, as /users/{id is, package site closes all that begins with /users instead.
-// An open /users/{name} looks like an exception to that closed entry, but may take the very requests that were
-// to be guarded. It is called a rival. rivalsByIndex maps the index of each such entry to a test for its rivals.
-type rivalsByIndex = map[int]func(*Entry) bool
-
 // protect is one pass of Protect. It protects the paths of t and of others from the routes of t. It changes
 // the entries of t in place, and appends the new ones.
-func (t *Translation) protect(others []Entry, rivals rivalsByIndex, options *route.Options, ledger *budget.Ledger) {
+func (t *Translation) protect(others []Entry, options *route.Options, ledger *budget.Ledger) {
 	if !hasProtected(t.Entries) && !hasProtected(others) {
 		return
 	}
@@ -102,8 +97,8 @@ func (t *Translation) protect(others []Entry, rivals rivalsByIndex, options *rou
 	}
 	// The budget is in bytes, and work is in comparisons. Convert the bytes to routes, and those to comparisons.
 	p.spent, p.limit = ledger.Protection, int64(ledger.Limit()/budget.Route)*workPerCopy
-	ownHosts, byName := groupByHost(t.Entries, rivals, options)
-	otherHosts, _ := groupByHost(others, nil, options)
+	ownHosts, byName := groupByHost(t.Entries, options)
+	otherHosts, _ := groupByHost(others, options)
 	p.hosts = byName
 	p.withoutRoot = sync.OnceValue(func() map[string][]*hostRoutes { return hostsWithoutRoot(otherHosts) })
 	p.inherited = findAliases(t.Entries, byName)
@@ -200,15 +195,14 @@ func hasProtected(entries []Entry) bool {
 type candidate struct {
 	*Entry
 	overlap.Path
-	home           *hostRoutes       // the routes of its host, or nil if Protect has added the entry
-	isRival        func(*Entry) bool // nil for most entries; see rivalsByIndex
-	original       *candidate        // for an added entry, the route whose path it has
-	standsFor      []*candidate      // for a stand-in, the protected entries whose path it closes
-	rank           int               // its place in the order of the host before Protect changes it
-	yieldsTo       []*candidate      // the routes that have to be moved before it
-	insertedBefore []*candidate      // the added routes that are tried directly before it
-	isVisited      bool              // hostRoutes.sorted has begun to place it
-	isAppended     bool              // hostRoutes.sorted has appended it to the new order
+	home           *hostRoutes  // the routes of its host, or nil if Protect has added the entry
+	original       *candidate   // for an added entry, the route whose path it has
+	standsFor      []*candidate // for a stand-in, the protected entries whose path it closes
+	rank           int          // its place in the order of the host before Protect changes it
+	yieldsTo       []*candidate // the routes that have to be moved before it
+	insertedBefore []*candidate // the added routes that are tried directly before it
+	isVisited      bool         // hostRoutes.sorted has begun to place it
+	isAppended     bool         // hostRoutes.sorted has appended it to the new order
 }
 
 func newCandidate(e *Entry, home *hostRoutes) *candidate {
@@ -290,7 +284,7 @@ func (h *hostRoutes) routesOf(source Source) []*candidate {
 	return h.byPath[whole(source)]
 }
 
-func groupByHost(entries []Entry, rivals rivalsByIndex, options *route.Options) (hosts []*hostRoutes, byName map[string]*hostRoutes) {
+func groupByHost(entries []Entry, options *route.Options) (hosts []*hostRoutes, byName map[string]*hostRoutes) {
 	byName = make(map[string]*hostRoutes, len(entries))
 	for i := range entries {
 		name := entries[i].host()
@@ -301,7 +295,6 @@ func groupByHost(entries []Entry, rivals rivalsByIndex, options *route.Options) 
 			byName[name] = h
 		}
 		c := newCandidate(&entries[i], h)
-		c.isRival = rivals[i]
 		h.list = append(h.list, c)
 	}
 	return hosts, byName

@@ -39,9 +39,6 @@ func (c *candidate) isOpenExceptionTo(g, detour *candidate) bool {
 
 // losesTo reports whether g is tried before c, a route of the same host, once Protect has ordered that host.
 func (c *candidate) losesTo(g *candidate) bool {
-	if g.isRival != nil {
-		return false // rare: the path of g is malformed and only approximated, so isRivalOf decides
-	}
 	// Only routes in one table have an order. Each kind of object has a table; a rejected (unserved) g is in none.
 	inOneTable := c.Source.Kind == g.Source.Kind && !g.isUnserved()
 	if !inOneTable || !overlap.CanMeet(&c.When, &g.When) {
@@ -127,13 +124,32 @@ func (c *candidate) schemeBeside(g *candidate) string {
 // forward. Such a copy has the guards of its detour only to serve requests as before, and protects nothing.
 func (c *candidate) isExceptionCopy() bool { return c.home == nil && c.forwards() }
 
+// withoutCanary returns the route of the same path that takes the requests which no header or cookie sends
+// elsewhere. A copy gets the conditions of its exception, so one of a canary would get everybody's requests.
+func (c *candidate) withoutCanary() *candidate {
+	isForEveryone := func(s *candidate) bool { return len(s.When.Headers)+len(s.When.Cookies) == 0 }
+	if isForEveryone(c) || c.home == nil {
+		return c
+	}
+	for _, s := range c.home.routesOf(c.Source) {
+		if isForEveryone(s) && s.forwards() && s.When.Scheme == c.When.Scheme && s.Pattern.Path == c.Pattern.Path {
+			return s
+		}
+	}
+	return c
+}
+
 // copyException returns a route for h that has the path of the exception inner (/admin/logo) and forwards as
 // detour does. It returns nil if the copy would get no requests or be unsafe. A scheme limits the copy to it.
 func (h *hostRoutes) copyException(inner, detour *candidate, scheme string) *candidate {
 	if scheme != "" && detour.When.Scheme == otherScheme[scheme] {
 		return nil
 	}
-	copied := h.countedCopyOf(inner, *detour.Entry)
+	isSame := func(c *candidate) bool { return c.forwards() && h.matchOf(c) == h.matchOf(inner) }
+	if slices.ContainsFunc(h.routesOf(inner.Source), isSame) { // as when the exception has the alias too
+		return nil
+	}
+	copied := h.countedCopyOf(inner, *detour.withoutCanary().Entry)
 	copied.When.Scheme = cmp.Or(scheme, copied.When.Scheme)
 	// Usually the copy is now finished. The loop is for a rare case: inner wins over /admin, but loses to a second
 	// guard. The loop tries each nearby route g as that guard. The copy matches all of /admin/logo even if detour

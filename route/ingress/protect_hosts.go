@@ -327,7 +327,7 @@ func (h *hostRoutes) copyOf(c *candidate, e Entry) *candidate {
 		e.Role = c.Role
 	}
 	copied := newCandidate(&e, nil)
-	copied.original, copied.isRival = c, c.isRival
+	copied.original = c
 	return copied
 }
 
@@ -381,7 +381,7 @@ func (p *protector) detour(h *hostRoutes, g, standIn *candidate) (_ *candidate, 
 		}
 		switch relation := g.Compare(&r.Path); {
 		case r.hasOwnPartsLike(g): // rare: the path of r has closed entries of its own for what g closes
-		case relation == overlap.Narrower, relation == overlap.Crossing, r.mayTakeRefusedPath(g), r.isRivalOf(g):
+		case relation == overlap.Narrower, relation == overlap.Crossing, r.mayTakeRefusedPath(g):
 			// The usual case: r is / (g is Narrower) or /.*\.php (Crossing). The other two tests are rare. They
 			// hold if the paths that g should protect are not known exactly, so that no r is an exception.
 			broader = append(broader, r)

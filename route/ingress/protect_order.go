@@ -100,10 +100,6 @@ func (g *candidate) cannotMatch(r *candidate) bool {
 	return !strings.HasPrefix(beginning, path) && !strings.HasPrefix(path, beginning)
 }
 
-// isRivalOf reports whether g closes the beginning of a malformed guarded path, such as /users for
-// /users/{id, and r may take the requests that were to be guarded, as /users/{name} does.
-func (r *candidate) isRivalOf(g *candidate) bool { return g.isRival != nil && g.isRival(r.Entry) }
-
 // isExceptionTo reports whether r was written to be more specific than g, as /admin/logo is beside /admin.
 // Rare: an if block in the snippet of an open / may split off a route r for /admin/x. Nobody wrote r to open
 // that path. So r is no exception if it has a weaker sibling s, here /, that overlaps g and is not more specific.
@@ -122,7 +118,7 @@ func (g *candidate) outranks(r *candidate) bool {
 		return false
 	}
 	switch relation := g.Compare(&r.Path); {
-	case r.mayTakeRefusedPath(g), r.isRivalOf(g):
+	case r.mayTakeRefusedPath(g):
 		// Rare: the paths that g should protect are not known exactly, because its host has exceeded the budget
 		// or its path is malformed. Even a more specific r then loses, so this case has to come first.
 		return true
@@ -268,11 +264,9 @@ func (r *candidate) movesWith(c *candidate) bool {
 		isOtherScheme := r.When.Scheme != "" && c.When.Scheme != "" && r.When.Scheme != c.When.Scheme
 		return r.rank < c.rank || isOtherScheme
 	}
-	// The usual test is r.within(c). Rare: a rejected part of c moves too. And if c closes /users for a malformed
-	// path (see isRivalOf), the routes below /users keep their lead, unless step 1 has made them yield to c.
+	// The usual test is r.within(c). Rare: a rejected part of c moves too.
 	isPart := r.isRejectedPart() && c.home != nil && slices.Contains(c.home.routesOf(c.Source), r)
-	keepsLead := c.isRival != nil && strings.HasPrefix(r.Beginning(), c.Beginning())
-	return r.rank < c.rank && !slices.Contains(r.yieldsTo, c) && (r.within(c) || isPart || keepsLead)
+	return r.rank < c.rank && !slices.Contains(r.yieldsTo, c) && (r.within(c) || isPart)
 }
 
 // wouldOvertakeGuard reports whether r, by moving along with c, would take requests from a protected route.

@@ -25,8 +25,8 @@ type lastTable = func(unserved, standIn *Entry) (isAdded bool)
 // closeUnserved protects the unserved paths among outside from the wider hosts of t.
 func (t *Translation) closeUnserved(outside []Entry, options *route.Options, addToLast lastTable) {
 	p := protector{options: options}
-	_, p.hosts = groupByHost(t.Entries, nil, options)
-	hosts, _ := groupByHost(outside, nil, options)
+	_, p.hosts = groupByHost(t.Entries, options)
+	hosts, _ := groupByHost(outside, options)
 	isAlone := addToLast == nil
 	closesHost := func(g *candidate) bool { return g.isWholeHost() && p.widerDetour(g) != nil }
 	for _, h := range hosts {

@@ -217,9 +217,13 @@ const (
 	// It is also reported for error pages that such a Service serves without its guard.
 	// Fix: serve the path under that host too, or narrow the other route.
 	CodeBypass Code = "guard-bypass"
+	// CodeLostGuard: a mistake may have lost a guard, or a policy that is not read may be one. Nobody
+	// can tell which requests were to be kept out, so the files are refused as a whole: their Site
+	// answers 500, and a proxy keeps its previous routes. Fix: correct the problem that the message
+	// names, or list the kind or name of the policy as handled.
+	CodeLostGuard Code = "guard-lost"
 	// CodeDropped: a guarded path is not served, for example because its object could not
-	// be read, so it answers 500 where a broader route would get its requests. The example
-	// controller closes nothing for an Ingress whose class it does not serve.
+	// be read, so it answers 500 where a broader route would get its requests.
 	// Fix: correct the other problems of the object.
 	CodeDropped Code = "guard-dropped" // traits: Unsupported
 	// CodeUnenforced: nothing enforces the guard of an entry, or it was stored or converted without

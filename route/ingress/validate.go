@@ -19,10 +19,14 @@ import (
 // route gets its requests. Equal Sources are made distinct. An entry from a file is opened
 // if its guards have got their enforcers.
 //
+// It also closes the entries of an object for which a dialect has reported a misspelled guard, and those
+// without any guard if the object has that of another controller.
+//
 // Dispatch does this for the entries of all rewriters; call it for entries from
 // elsewhere. It compiles nothing, so errors keep their position in the source and a
 // reload compiles only once, in Build. c may be nil.
 func (t *Translation) Validate(c *Cluster) {
+	t.closeUnreadGuards()
 	dry := compiler{opts: c.rewrite(), dry: true}
 	seen := make(map[Source]int, len(t.Entries))
 	kept := make([]*Entry, 0, len(t.Entries))

@@ -12,6 +12,7 @@ var inspector = inspect.Find[interface {
 	IsGuard(key, value string) bool
 	Unprotect(*dialects.Options)
 	WithoutStandIns(*dialects.Config) *site.Site
+	Unrefused(*dialects.Config) *dialects.Config
 }]()
 
 // IsExact reports whether entries show all that an annotation of an Ingress among o means. hasSay
@@ -32,3 +33,7 @@ func Unprotect(o *dialects.Options) { inspector.Unprotect(o) }
 // WithoutStandIns returns c.Site without its last tables, which close the guarded paths that are not served.
 // It is for analysing the routes that users have written, and must never be served.
 func WithoutStandIns(c *dialects.Config) *site.Site { return inspector.WithoutStandIns(c) }
+
+// Unrefused returns c with Sites that answer even if the files may have lost a guard. The tool compares and
+// converts such files too, because their own controller serves them.
+func Unrefused(c *dialects.Config) *dialects.Config { return inspector.Unrefused(c) }

@@ -6,21 +6,10 @@ import (
 	"github.com/readdress/readdress/route/ingress"
 )
 
-// Rivals has a function for each closed entry that stands in for a guarded path with a mistake. The
-// key is the index of that entry. The function reports whether a route may take what the path meant.
-type Rivals = map[int]func(route *ingress.Entry) bool
-
 var inspector = inspect.Find[interface {
-	ProtectFrom(*ingress.Translation, Rivals, *ingress.Cluster)
 	ProtectJoined(*ingress.Translation, []ingress.Entry, *ingress.Cluster, LastTable)
 	HasForeignExpression(*ingress.Cluster, string) bool
 }]()
-
-// ProtectFrom is t.Protect(nil, c), except that the rivals of a stand-in are no exceptions to it.
-// They look more specific only because it has no more than the beginning of the guarded path.
-func ProtectFrom(t *ingress.Translation, rivals Rivals, c *ingress.Cluster) {
-	inspector.ProtectFrom(t, rivals, c)
-}
 
 // A LastTable is offered a closed entry for a guarded path that is not served, and whose requests a wider
 // host would get. It reports whether it has added that entry to a table that comes after all others.

@@ -17,6 +17,8 @@ var inspector = inspect.Find[interface {
 	LayoutOf(*site.Site) Layout
 	ExplainBriefly(*site.Site, netip.Addr, site.Request) *site.Explanation
 	AddGuards(*site.Site, map[ingress.Target][]*ingress.Entry)
+	WithRefusal(*site.Site, *ingress.LostGuardError) *site.Site
+	HasRefusal(*site.Site) bool
 }]()
 
 // LayoutOf returns the Layout of s. A proof has to cover all tables and listeners, whereas the
@@ -32,3 +34,11 @@ func ExplainBriefly(s *site.Site, client netip.Addr, r site.Request) *site.Expla
 // AddGuards tells a Site that site.New has just made about the guarded entries of its whole configuration.
 // Hidden dots can lead to their paths too, even if they are in another Site, or were rejected and are in none.
 func AddGuards(s *site.Site, all map[ingress.Target][]*ingress.Entry) { inspector.AddGuards(s, all) }
+
+// WithRefusal returns a copy of s that is refused for the given reason, or is not refused if that is nil.
+func WithRefusal(s *site.Site, why *ingress.LostGuardError) *site.Site {
+	return inspector.WithRefusal(s, why)
+}
+
+// HasRefusal reports whether s or any of its parts is refused.
+func HasRefusal(s *site.Site) bool { return inspector.HasRefusal(s) }

@@ -134,7 +134,7 @@ var importRules = []importRule{
 	},
 	{
 		pkg:    "internal/inspect/...",
-		module: []string{"internal/inspect", "internal/token", "rewrite", "rewrite/redirect", "route", "route/ingress", "route/ingress/dialects", "route/ingress/site"},
+		module: []string{"internal/inspect", "internal/token", "rewrite", "rewrite/redirect", "route", "route/ingress", "route/ingress/dialects", "route/ingress/manifests", "route/ingress/site"},
 		deny:   effects,
 		fix:    "these packages only give types to an inspector: put the code into its owner",
 	},
@@ -268,7 +268,7 @@ var importRules = []importRule{
 	{
 		pkg: "route/ingress/sitehttp",
 		module: []string{
-			"internal/...", "rewrite", "rewrite/rewritehttp", "route/ingress", "route/ingress/policy", "route/ingress/site", "split",
+			"internal/...", "rewrite", "rewrite/rewritehttp", "route", "route/ingress", "route/ingress/policy", "route/ingress/site", "split",
 			"route/ingress/internal/enforcers", "route/ingress/internal/overlap",
 		},
 		external: []string{"golang.org/x/net/http/httpguts", "golang.org/x/net/http2"},
@@ -277,7 +277,7 @@ var importRules = []importRule{
 	},
 	{
 		pkg:    "route/ingress/dialects",
-		module: []string{"internal/ingress/controllers", "internal/inspect", "internal/inspect/iningress", "internal/inspect/insite", "internal/hostname", "rewrite", "route", "route/ingress/..."},
+		module: []string{"internal/ingress/controllers", "internal/inspect", "internal/inspect/iningress", "internal/inspect/inmanifests", "internal/inspect/insite", "internal/hostname", "rewrite", "route", "route/ingress/..."},
 		deny:   append([]string{"route/ingress/sitehttp"}, effectsButTime...),
 		fix:    "dialects only translates objects: leave reading and serving them to the caller",
 	},

@@ -83,7 +83,7 @@ func TestTheManualsRewriterKeepsTheContract(t *testing.T) {
 	assert.NoError(t, ingresstest.Test(ingress.Each("plain", matchPlain, translatePlain), &ingresstest.Options{Class: "plain"}))
 }
 
-func TestTheManualsRewriterIgnoresALogin(t *testing.T) {
+func TestDispatchClosesALoginThatTheManualsRewriterIgnores(t *testing.T) {
 	dispatcher, err := ingress.NewDispatcher(ingress.Registration{Rewriter: ingress.Each("plain", matchPlain, translatePlain)})
 	require.NoError(t, err)
 	admin := ingress.Path{Path: "/admin", Type: "Prefix", Backend: &ingress.BackendRef{Service: "admin", Port: 80}}
@@ -92,9 +92,10 @@ func TestTheManualsRewriterIgnoresALogin(t *testing.T) {
 
 	in.Annotations = map[string]string{"nginx.ingress.kubernetes.io/auth-url": "http://login.example/check"}
 	withLogin := dispatcher.Dispatch([]*ingress.Ingress{in}, nil)
-	assert.Equal(t, open.Entries, withLogin.Entries)
-	assert.False(t, withLogin.Entries[0].Backends[0].Invalid)
-	assert.Empty(t, withLogin.Problems)
+	assert.False(t, open.Entries[0].IsClosed())
+	assert.True(t, withLogin.Entries[0].IsClosed())
+	require.Len(t, withLogin.Problems, 1)
+	assert.Equal(t, ingress.CodeUnenforced, withLogin.Problems[0].Code)
 }
 
 func TestAClosedEntryIsNotServedByTheRouteOfAllHosts(t *testing.T) {

@@ -5,7 +5,6 @@ package manual_test
 import (
 	"log"
 	"net/http"
-	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -59,12 +58,12 @@ func TestServingTheEntriesOfARewriter(t *testing.T) {
 	closed := besideRoot(ingressFor("admin", "nginx", "/admin", loginOfNginx))
 	assert.Equal(t, http.StatusInternalServerError, get(serveEntries(closed).Handler, "/admin").Code)
 	assert.Equal(t, http.StatusOK, statusAt(closed, "/cart"))
-	assert.Equal(t, http.StatusOK, statusAt(closed, "/Admin"), "another spelling")
+	assert.Equal(t, http.StatusBadRequest, statusAt(closed, "/Admin"), "another spelling")
 
 	foreign := besideRoot(ingressFor("admin", "nginx", "/admin", loginOfHAProxy))
-	assert.Equal(t, http.StatusOK, statusAt(foreign, "/admin"))
+	assert.Equal(t, http.StatusInternalServerError, statusAt(foreign, "/admin"))
 	require.NotEmpty(t, foreign.Problems)
-	assert.Equal(t, ingress.Warning, foreign.Problems[0].Severity)
+	assert.Equal(t, ingress.Error, foreign.Problems[0].Severity)
 
 	ofKong := ingressFor("admin", "kong", "/admin", map[string]string{"konghq.com/plugins": "login"})
 	assert.Equal(t, http.StatusOK, statusAt(besideRoot(ofKong), "/admin"), "its rewriter is missing")
@@ -79,24 +78,15 @@ func TestServingTheEntriesOfARewriter(t *testing.T) {
 	assert.Equal(t, "https://example.com/pay", follow(serveEntries(besideRoot(secure)).Handler, "/pay"))
 }
 
-func TestAnExternalRewriterReplacesABuiltInOneAndItsLogins(t *testing.T) {
+func TestAnExternalRewriterReplacesABuiltInOneButOpensNoLogin(t *testing.T) {
 	matchNginx := func(in *ingress.Ingress, c *ingress.Cluster) bool { return c.Claims(in, []string{"nginx"}, nil) }
 	own := ingress.Registration{Rewriter: ingress.Each("nginx", matchNginx, translatePlain), External: true}
-	result := dispatch(t, append(dialects.All(nil), own), ingressFor("admin", "nginx", "/admin", loginOfNginx))
-	assert.Equal(t, http.StatusOK, statusAt(result, "/admin"))
-
-	closeAll := func(in *ingress.Ingress, c *ingress.Cluster) ingress.Translation {
-		translation := translatePlain(in, c)
-		translation.Entries[0].Close(ingress.CodeUnenforced)
-		return translation
+	status := func(class string, annotations map[string]string) int {
+		return statusAt(dispatch(t, append(dialects.All(nil), own), ingressFor("admin", class, "/admin", annotations)), "/admin")
 	}
-	statusWithoutClass := func(prefixes ...string) int {
-		match := func(in *ingress.Ingress, c *ingress.Cluster) bool { return c.Claims(in, []string{"nginx"}, prefixes) }
-		own := ingress.Registration{Rewriter: ingress.Each("nginx", match, closeAll), External: true}
-		return statusAt(dispatch(t, append(dialects.All(nil), own), ingressFor("admin", "", "/admin", loginOfNginx)), "/admin")
-	}
-	assert.Equal(t, http.StatusOK, statusWithoutClass())
-	assert.Equal(t, http.StatusInternalServerError, statusWithoutClass("nginx.ingress.kubernetes.io/"))
+	assert.Equal(t, http.StatusOK, status("nginx", map[string]string{"nginx.ingress.kubernetes.io/permanent-redirect": "/a"}))
+	assert.Equal(t, http.StatusInternalServerError, status("nginx", loginOfNginx))
+	assert.Equal(t, http.StatusInternalServerError, status("", loginOfNginx))
 }
 
 func TestTheLoginOfAServiceNeedsACluster(t *testing.T) {
@@ -116,31 +106,17 @@ func TestTheLoginOfAServiceNeedsACluster(t *testing.T) {
 	assert.Equal(t, http.StatusOK, status(cluster, own), "a rewriter that claims the Ingress opens that login")
 }
 
-func TestARewriterOfIngressesWithoutAClassIsAskedLate(t *testing.T) {
+func TestARewriterOfIngressesWithoutAClassOpensNoLogin(t *testing.T) {
 	hasNoClass := func(in *ingress.Ingress, c *ingress.Cluster) bool {
 		class, _ := c.Class(in)
 		return class == ""
 	}
-	leavesHAProxy := func(in *ingress.Ingress, c *ingress.Cluster) bool {
-		for key := range in.Annotations {
-			if strings.HasPrefix(key, "haproxy") || strings.HasPrefix(key, "ingress.kubernetes.io/") {
-				return false
-			}
-		}
-		return hasNoClass(in, c)
+	status := func(priority int, annotations map[string]string) int {
+		own := ingress.Registration{Rewriter: ingress.Each("plain", hasNoClass, translatePlain), Priority: priority}
+		return statusAt(dispatch(t, append([]ingress.Registration{own}, dialects.All(nil)...), ingressFor("admin", "", "/admin", annotations)), "/admin")
 	}
-	register := func(match func(*ingress.Ingress, *ingress.Cluster) bool, priority int) []ingress.Registration {
-		own := ingress.Registration{Rewriter: ingress.Each("plain", match, translatePlain), Priority: priority}
-		return append([]ingress.Registration{own}, dialects.All(nil)...)
-	}
-	status := func(registrations []ingress.Registration, login map[string]string) int {
-		return statusAt(dispatch(t, registrations, ingressFor("admin", "", "/admin", login)), "/admin")
-	}
-	advised := register(leavesHAProxy, ingress.FallbackPriority)
-	assert.Equal(t, http.StatusOK, status(register(leavesHAProxy, 0), loginOfNginx), "without the priority")
-	assert.Equal(t, http.StatusOK, status(advised[:1], loginOfNginx), "without the other rewriters")
-	assert.Equal(t, http.StatusOK, status(register(hasNoClass, ingress.FallbackPriority), loginOfHAProxy))
-	assert.Equal(t, http.StatusOK, status(advised, nil))
+	assert.Equal(t, http.StatusOK, status(0, nil))
+	assert.Equal(t, http.StatusOK, status(0, map[string]string{"haproxy.com/allow-list": "0.0.0.0/0"}))
 	for _, login := range []map[string]string{
 		loginOfNginx,
 		loginOfHAProxy,
@@ -148,9 +124,15 @@ func TestARewriterOfIngressesWithoutAClassIsAskedLate(t *testing.T) {
 		{"haproxy-ingress.github.io/auth-secret": "users"},
 		{"ingress.kubernetes.io/auth-url": "http://login.example/check"},
 		{"nginx.org/basic-auth-secret": "users"},
+		{"nginx.com/jwt-key": "key"},
+	} {
+		assert.Equal(t, http.StatusInternalServerError, status(0, login), login)
+	}
+	for _, plugin := range []map[string]string{
 		{"konghq.com/plugins": "login"},
 		{"traefik.ingress.kubernetes.io/router.middlewares": "default-login@kubernetescrd"},
 	} {
-		assert.Equal(t, http.StatusInternalServerError, status(advised, login), login)
+		assert.Equal(t, http.StatusOK, status(0, plugin), plugin)
+		assert.Equal(t, http.StatusInternalServerError, status(ingress.FallbackPriority, plugin), plugin)
 	}
 }

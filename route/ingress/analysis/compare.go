@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/readdress/readdress/internal/inspect/insite"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/site"
 )
@@ -26,6 +27,9 @@ func Compare(a, b *site.Site, opts *Options) Report[Difference] {
 	}
 	if c.layouts[0].Limited || c.layouts[1].Limited {
 		c.assume(assumeCounted)
+	}
+	if insite.HasRefusal(a) || insite.HasRefusal(b) {
+		c.giveUp("", "a Site is refused, because its files may have lost a guard", nil)
 	}
 	for _, h := range c.hosts() {
 		c.explore(h, c.visit)

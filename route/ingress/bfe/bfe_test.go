@@ -96,7 +96,7 @@ func TestInvalidAnnotationClosesPath(t *testing.T) {
 	}
 }
 
-func TestGuardOfAnotherControllerWarnsAndLeavesThePathOpen(t *testing.T) {
+func TestGuardsOfOtherControllersAreReported(t *testing.T) {
 	in := manifest(t, map[string]string{"balance.weight": `{"group": {"member": 1}}`}, "h.com/a=web", "h.com/b=group")
 	in.Annotations["nginx.ingress.kubernetes.io/auth-url"] = "https://auth.example"
 	got := translate(in, &ingress.Cluster{Service: func(_, name string) (ingress.ServiceInfo, bool) {
@@ -107,7 +107,7 @@ func TestGuardOfAnotherControllerWarnsAndLeavesThePathOpen(t *testing.T) {
 	}})
 	assert.Len(t, served(got), 2)
 	require.Equal(t, slices.Repeat([]string{"warning foreign-dialect"}, 3), codes(got.Problems))
-	for i, want := range []string{"auth-url.*ingress-nginx.*open", "Service web.*Kong.*open", "Service member.*Kong.*open"} {
+	for i, want := range []string{"auth-url.*ingress-nginx", "Service web.*Kong", "Service member.*Kong"} {
 		assert.Regexp(t, want, got.Problems[i].Detail)
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/readdress/readdress/internal/cause"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/internal/class"
@@ -117,7 +118,7 @@ func (f field) unread(names []string, values *unreadValues) {
 		case slices.Contains(f.Handled, name):
 		case f.at.Key == "spec.tcpproxy": // reported with the root whose https it takes
 		case c == "":
-			f.warn(CodeUnknown, "this field is unknown and is ignored: check the spelling")
+			f.Warn(CodeUnknown, f.at, "this field is unknown and is ignored: check the spelling").Err = cause.ErrUnknownKey
 		case c == class.Harmless:
 			f.fail(c, CodeIgnored, "this field is ignored: it does not affect routing or rewriting")
 		case c == class.Guard:
@@ -132,7 +133,7 @@ func (f field) unread(names []string, values *unreadValues) {
 // which it would do something else.
 func (f field) complete(c class.Class, unread []string) bool {
 	for _, name := range unread {
-		f.child(name).fail(c, CodeUnknown, "this field is unknown: check the spelling")
+		f.child(name).fail(c, CodeUnknown, "this field is unknown: check the spelling").Err = cause.ErrUnknownKey
 	}
 	return len(unread) == 0
 }

@@ -57,7 +57,7 @@ func TestGuardedRouteWithInvalidCondition(t *testing.T) {
 	}
 }
 
-func TestGuardOfAnotherControllerWarnsAndLeavesThePathOpen(t *testing.T) {
+func TestGuardsOfOtherControllersAreReported(t *testing.T) {
 	const key = "konghq.com/plugins"
 	var annotated contour.HTTPProxy
 	require.NoError(t, json.Unmarshal([]byte(`{"metadata": {"annotations": {"`+key+`": "auth", "number": 1}},
@@ -74,7 +74,6 @@ func TestGuardOfAnotherControllerWarnsAndLeavesThePathOpen(t *testing.T) {
 	} {
 		require.Equal(t, []ingress.Code{"foreign-dialect"}, codes(got.Problems), on)
 		assert.Equal(t, key, got.Problems[0].Origin.Key, on)
-		assert.Equal(t, "http://h/", ask(t, got.Entries, "http://h/", nil), on)
 	}
 }
 

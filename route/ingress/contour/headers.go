@@ -12,6 +12,7 @@ import (
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/internal/class"
+	"github.com/readdress/readdress/route/ingress/internal/dialect"
 )
 
 const (
@@ -40,6 +41,9 @@ func (f field) headers(policy string, p *HeadersPolicy, s *Service) (ops []ingre
 			item.fail(c, CodeUnsupported, "header %.64s is set twice: remove this one", h.Name)
 		case !static:
 			item.fail(c, CodeDynamic, "%.64q has an Envoy variable, so header %.64s cannot be set: write a literal value", h.Value, h.Name)
+			if policy == requestHeaders {
+				ops = append(ops, dialect.Withheld(h.Name, h.Value)...)
+			}
 		case c == class.Rewrite:
 			if _, err := hostname.Parse(value); err != nil {
 				item.fail(c, CodeHost, "Host %.64q: %v", value, err)

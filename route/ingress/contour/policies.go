@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/readdress/readdress/internal/cause"
 	"github.com/readdress/readdress/internal/jsonread"
 	"github.com/readdress/readdress/route/ingress/internal/class"
 	"github.com/readdress/readdress/route/ingress/internal/dialect"
@@ -55,7 +56,7 @@ func (f field) closeForMisplacedLists(unread []string, written jsonread.Value) {
 		}
 		f := f.child(name)
 		f.Record(f.at, name, dialect.CanonicalJSON(list), false)
-		f.fail(class.Guard, CodeUnknown, "an address list has no effect here: correct its indentation, so that it is a field of the route or of virtualhost")
+		f.fail(class.Guard, CodeUnknown, "an address list has no effect here: correct its indentation, so that it is a field of the route or of virtualhost").Err = cause.ErrUnknownKey
 	}
 }
 

@@ -116,7 +116,7 @@ func TestPercentSigns(t *testing.T) {
 		got := contour.Translate([]*contour.HTTPProxy{root(t, `{"requestHeadersPolicy": {"set": [{"name": "A", "value": "`+value+`"}]}, `+service+`}`)}, nil)
 		if want == "" {
 			assert.Equal(t, []ingress.Code{contour.CodeDynamic}, codes(got.Problems), value)
-			assert.Empty(t, got.Entries[0].RequestHeaders, value)
+			assert.Equal(t, []ingress.HeaderOp{{Op: ingress.RemoveHeader, Name: "A"}}, got.Entries[0].RequestHeaders, value)
 			continue
 		}
 		assert.Empty(t, got.Problems, value)

@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/readdress/readdress/internal/inspect/indialects"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/dialects"
 	"github.com/readdress/readdress/route/ingress/gateway"
@@ -19,10 +20,12 @@ import (
 
 const compression = `{apiVersion: traefik.io/v1alpha1, kind: Middleware, metadata: {name: ip}, spec: {compress: {}}}`
 
-// answersOf returns what each path of shop.example gets, with all guards enforced.
+// answersOf returns what each path of shop.example gets, with all guards enforced. The Site is not
+// refused for the mistakes, as it is not if a program has filled in the objects, or calls Dispatch.
 func answersOf(t *testing.T, objects []string, paths ...string) string {
 	t.Helper()
-	s, _ := dialects.Load(read(t, objects...), nil, &dialects.Options{Enforce: admitAll})
+	set, opts := read(t, objects...), &dialects.Options{Enforce: admitAll}
+	s := indialects.Unrefused(dialects.ObjectsOf(set, opts).Compile(dialects.ClusterOf(set, opts), opts)).Site
 	var answers []string
 	for _, path := range paths {
 		answers = append(answers, decide(s, "https://shop.example"+path))
@@ -186,7 +189,7 @@ func TestAClusterWideObjectIsFoundDespiteANamespace(t *testing.T) {
 	assert.Nil(t, read(t, allowList).Find(ingress.ObjectRef{Group: "traefik.io", Kind: "Middleware", Name: "ip"}))
 }
 
-func TestIstiosMutualTLSGetsAWarningUnlessItIsEnforced(t *testing.T) {
+func TestIstiosMutualTLSClosesItsListenerUnlessItIsEnforced(t *testing.T) {
 	const (
 		option   = "gateway.istio.io/tls-terminate-mode"
 		frontend = "spec.tls.frontend"
@@ -196,7 +199,7 @@ func TestIstiosMutualTLSGetsAWarningUnlessItIsEnforced(t *testing.T) {
 	)
 	for _, c := range []struct {
 		mode, tls, handled string
-		warns              bool
+		closes             bool
 	}{
 		{"MUTUAL", "", "", true},
 		{"ISTIO_MUTUAL", "", "", true},
@@ -209,20 +212,19 @@ func TestIstiosMutualTLSGetsAWarningUnlessItIsEnforced(t *testing.T) {
 		{"OPTIONAL_MUTUAL", "", "", false},
 	} {
 		_, problems := dialects.Load(read(t, fmt.Sprintf(edge, c.tls, option, c.mode)), nil, &dialects.Options{Handled: []string{c.handled}})
-		warns := slices.ContainsFunc(problems, func(p ingress.Problem) bool {
-			return p.Code == gateway.CodeUnsupported && p.Severity == ingress.Warning
+		closes := slices.ContainsFunc(problems, func(p ingress.Problem) bool {
+			return p.Code == gateway.CodeGuard && p.Origin.Key == "spec.listeners[0].tls.options"
 		})
-		assert.Equal(t, c.warns, warns, c)
+		assert.Equal(t, c.closes, closes, c)
 	}
 }
 
-func TestIstiosMutualTLSGetsAWarningOnAListenerSet(t *testing.T) {
+func TestIstiosMutualTLSClosesTheListenerOfAListenerSet(t *testing.T) {
 	const set = `{apiVersion: gateway.networking.k8s.io/v1, kind: ListenerSet, metadata: {name: more}, spec: {
   listeners: [{name: a, port: 443, protocol: HTTPS, tls: {options: {gateway.istio.io/tls-terminate-mode: MUTUAL}}}]}}`
 	route := strings.Replace(openRoute, "hostnames:", "parentRefs: [{kind: ListenerSet, name: more}], hostnames:", 1)
-	_, problems := dialects.Load(read(t, set, route), nil, nil)
-	assert.Contains(t, fmt.Sprint(problems), "routes are open")
+	assert.Equal(t, "500", answersOf(t, []string{set, route}, "/"))
 
-	_, problems = dialects.Load(read(t, strings.Replace(set, "protocol: HTTPS", "protocol: TLS", 1), route), nil, nil)
-	assert.NotContains(t, fmt.Sprint(problems), "routes are open", "such a listener serves no HTTPRoute")
+	_, problems := dialects.Load(read(t, strings.Replace(set, "protocol: HTTPS", "protocol: TLS", 1), route), nil, nil)
+	assert.NotContains(t, fmt.Sprint(problems), "MUTUAL", "such a listener serves no HTTPRoute")
 }

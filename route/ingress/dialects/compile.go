@@ -7,14 +7,17 @@ import (
 	"strings"
 
 	"github.com/readdress/readdress/internal/inspect/iningress"
+	"github.com/readdress/readdress/internal/inspect/inmanifests"
 	"github.com/readdress/readdress/internal/inspect/insite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/contour"
 	"github.com/readdress/readdress/route/ingress/gateway"
+	"github.com/readdress/readdress/route/ingress/internal/advice"
 	"github.com/readdress/readdress/route/ingress/internal/budget"
 	"github.com/readdress/readdress/route/ingress/internal/dialect"
 	"github.com/readdress/readdress/route/ingress/internal/enforcers"
+	"github.com/readdress/readdress/route/ingress/manifests"
 	"github.com/readdress/readdress/route/ingress/nginx"
 	"github.com/readdress/readdress/route/ingress/site"
 )
@@ -45,6 +48,7 @@ type Objects struct {
 	Dropped []ingress.Entry
 
 	// ObjectsOf sets these.
+	files         *manifests.Set
 	configMaps    map[string]*ingress.ConfigMap // by dialect
 	allConfigMaps []*ingress.ConfigMap
 	releases      []*release
@@ -78,6 +82,7 @@ type Config struct {
 
 	owners          owners
 	withoutStandIns *site.Site // Site without the tables of stand-ins
+	sound           *Config    // with the Sites as they were before they were refused, or nil
 }
 
 // Compile translates and compiles the objects, which it does not modify. An object with
@@ -85,6 +90,12 @@ type Config struct {
 //
 // An HTTPRoute is served on the ports of its listeners, as [site.Select] describes.
 // Without any Gateway, those are 80 and 443.
+//
+// Objects from [ObjectsOf] are the exception. If their files have a mistake that may have lost a guard, all
+// Sites of the Config are refused, as [site.Site.Err] describes, and a problem with [ingress.CodeLostGuard]
+// names the mistake. The manual [lists those mistakes].
+//
+// [lists those mistakes]: https://github.com/readdress/readdress/blob/main/docs/gateway/policies.md#files-that-may-have-lost-a-guard
 func (o *Objects) Compile(c *ingress.Cluster, opts *Options) *Config {
 	// Step 1: translate.
 	l := o.load(c, opts, (*loader).translateAll)
@@ -128,7 +139,33 @@ func (o *Objects) Compile(c *ingress.Cluster, opts *Options) *Config {
 	config.withoutStandIns = site.Join(parts...)
 	config.Site = site.Join(append(parts, l.compileStandIns()...)...)
 	config.Problems = slices.Concat(ingresses.Problems, ingressProblems, attached.Problems, routeProblems, proxies.Problems, proxyProblems)
+	if o.files != nil {
+		config.refuse(inmanifests.LostGuards(o.files, config.Problems, l.opts.Handled))
+	}
 	return config
+}
+
+// refuse reports the lost guards, and refuses all Sites of c if there is one.
+func (c *Config) refuse(lost []*ingress.LostGuardError) {
+	if len(lost) == 0 {
+		return
+	}
+	c.sound = new(*c)
+	c.Problems, c.Gateways = slices.Clone(c.Problems), slices.Clone(c.Gateways)
+	for _, e := range lost {
+		c.Problems = append(c.Problems, advice.Refusal(e))
+	}
+	sites := []**site.Site{&c.Site, &c.Ingresses, &c.HTTPProxies}
+	for i := range c.Gateways {
+		g := &c.Gateways[i]
+		g.Sites = slices.Clone(g.Sites)
+		for j := range g.Sites {
+			sites = append(sites, &g.Sites[j])
+		}
+	}
+	for _, s := range sites {
+		*s = insite.WithRefusal(*s, lost[0])
+	}
 }
 
 // Dispatch translates and protects only the Ingresses, for callers that want their entries

@@ -52,8 +52,8 @@
 //
 // An annotation that the controller does not read gets a warning that says whether it is unknown,
 // was removed, or belongs in the ConfigMap. Annotations of other tools, such as cert-manager, are
-// ignored. A guard that admits everyone has no effect, and one that is meant for another controller
-// gets a warning that the path is open.
+// ignored. A guard that admits everyone has no effect, and one that is misspelled, or is
+// meant for another controller, closes its paths as [ingress.Translation.Validate] describes.
 //
 // A path answers 500 if its redirect target is invalid or its backend does not speak HTTP.
 // Timeouts in snippets, Traefik's ServersTransport and the sticky field of a TraefikService

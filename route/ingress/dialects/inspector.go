@@ -1,6 +1,8 @@
 package dialects
 
 import (
+	"cmp"
+
 	"github.com/readdress/readdress/internal/inspect"
 	"github.com/readdress/readdress/route/ingress/internal/dialect"
 	"github.com/readdress/readdress/route/ingress/site"
@@ -20,3 +22,5 @@ func (inspector) IsGuard(key, value string) bool {
 func (inspector) Unprotect(o *Options) { o.unprotected = true }
 
 func (inspector) WithoutStandIns(c *Config) *site.Site { return c.withoutStandIns }
+
+func (inspector) Unrefused(c *Config) *Config { return cmp.Or(c.sound, c) }

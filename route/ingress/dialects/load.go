@@ -20,7 +20,7 @@ import (
 func ObjectsOf(set *manifests.Set, opts *Options) *Objects {
 	o := &Objects{
 		Ingresses: set.Ingresses(), Gateways: set.Gateways(), HTTPRoutes: set.HTTPRoutes(), HTTPProxies: set.HTTPProxies(),
-		BackendTLSPolicies: set.BackendTLSPolicies(), Dropped: set.Dropped(), allConfigMaps: allConfigMaps(set),
+		BackendTLSPolicies: set.BackendTLSPolicies(), Dropped: set.Dropped(), allConfigMaps: allConfigMaps(set), files: set,
 	}
 	o.inManifests = slices.Clone(o.Ingresses)
 	o.configMaps, o.problems = set.ConfigMaps(cmp.Or(opts, &Options{}).ConfigMapNames)
@@ -33,6 +33,8 @@ func ObjectsOf(set *manifests.Set, opts *Options) *Objects {
 // Load returns the Site and the problems that [Objects.Compile] finds for the objects
 // of set. If c is nil, it uses [ClusterOf]. Objects that could not be read at all are
 // listed in set.Problems, and not repeated here.
+//
+// If a mistake in the files may have lost a guard, the Site is refused; see [Objects.Compile].
 func Load(set *manifests.Set, c *ingress.Cluster, opts *Options) (*site.Site, []ingress.Problem) {
 	if c == nil {
 		c = ClusterOf(set, opts)

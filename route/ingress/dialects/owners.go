@@ -124,6 +124,7 @@ func (l *loader) settleOwners(all map[ingress.Source]*ingress.Ingress, parts map
 		hosts   []string
 	}
 	var claimants []claimant
+	isUnserved := make(map[ingress.Source]bool)
 	entries := make(map[ingress.Source][]*ingress.Entry)
 	for _, p := range parts {
 		for i := range p.Entries {
@@ -131,7 +132,17 @@ func (l *loader) settleOwners(all map[ingress.Source]*ingress.Ingress, parts map
 			entries[of] = append(entries[of], &p.Entries[i])
 		}
 	}
+	for _, p := range parts {
+		for _, d := range p.Decisions {
+			if d.Rewriter == "" && d.Known { // an unknown class may be a mistake
+				isUnserved[d.Ingress] = true
+			}
+		}
+	}
 	for source, in := range all {
+		if isUnserved[source] { // it belongs to another controller
+			continue
+		}
 		// The host of a rule is claimed even if the rule has produced no route. Otherwise a mistake
 		// in an Ingress would hand its host to another namespace.
 		claimants = append(claimants, claimant{source, in.Created, append(ruleHosts(in), securedHosts(in)...)})

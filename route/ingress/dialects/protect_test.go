@@ -82,8 +82,7 @@ func TestBypassOfAGuardIsReportedOnceForAllListeners(t *testing.T) {
 	assert.Equal(t, 1, reported, problems)
 }
 
-// The manual warns of this, and gives the remedy.
-func TestAnExceptionUnderAnAliasCanGoToACanary(t *testing.T) {
+func TestAnExceptionUnderAnAliasDoesNotGoToACanary(t *testing.T) {
 	const (
 		alias  = "server-alias: www.example"
 		canary = `canary: "true", nginx.ingress.kubernetes.io/canary-by-header: Beta`
@@ -91,12 +90,12 @@ func TestAnExceptionUnderAnAliasCanGoToACanary(t *testing.T) {
 	named := func(name, service, annotation, path string) string {
 		return strings.NewReplacer("name: web", "name: "+name, "name: app", "name: "+service).Replace(ingressToApp(annotation, path, "Prefix"))
 	}
-	for annotation, want := range map[string]string{`enable-cors: "false"`: "beta", alias: "app"} {
+	for _, annotation := range []string{`enable-cors: "false"`, alias} {
 		s, _ := dialects.Load(read(t,
 			named("site", "app", alias, "/"), named("site-beta", "beta", canary, "/"),
 			named("admin", "app", "allowlist-source-range: 10.0.0.0/8", "/admin"), named("admin-beta", "beta", canary, "/admin"),
 			named("health", "app", annotation, "/admin/health"),
 		), nil, &dialects.Options{Enforce: admitAll})
-		assert.Equal(t, want, decide(s, "http://www.example/admin/health"), annotation)
+		assert.Equal(t, "app", decide(s, "http://www.example/admin/health"), annotation)
 	}
 }

@@ -168,7 +168,8 @@ func TestARejectedPartStaysBehindAPathInAnotherCase(t *testing.T) {
 	c.ingress("own/ p web", "backend-config-snippet=http-request deny if { path_reg ^/a/b.?c }")
 	s, _ := dialects.Load(read(t, c.objects...), nil, nil)
 	assert.Equal(t, "api", reached(s, "GET", "http://x.shop/a/bc"))
-	assert.Equal(t, "web", reached(s, "GET", "http://x.shop/A/bc"))
+	assert.Equal(t, "web", reached(s, "GET", "http://x.shop/A/b"))
+	assert.Empty(t, reached(s, "GET", "http://x.shop/A/bc"), "the Service may take it for /a/bc")
 	assert.Equal(t, closedInPart, reached(s, "GET", "http://own/a/bc"))
 }
 
@@ -285,7 +286,7 @@ func TestHeavyNoRejectedRequestReachesTheService(t *testing.T) {
 					case when.holds(method, host, path) && !rewritesHost:
 						require.NotEqual(t, "web", got, "seed %d: %s %s with %s in\n%s", seed, method, url, when.text, text)
 						matched++
-					case got == was:
+					case got == was, got == "" && when.holds(method, host, strings.ToLower(path)): // another spelling
 						spared++
 					default:
 						lost++

@@ -220,10 +220,10 @@ func (a *attacher) addRoute(r *HTTPRoute, t ingress.Translation) {
 		}
 		listeners = nil
 		rejecting = named
-		a.log.Outside = append(a.log.Outside, dialect.Dropped(t.Entries...)...)
+		a.log.Outside = append(a.log.Outside, a.dropped(t.Entries)...)
 	}
 	if len(rejecting) > 0 {
-		a.protectRejected(r, rejecting, dialect.Dropped(t.Entries...))
+		a.protectRejected(r, rejecting, a.dropped(t.Entries))
 	}
 	for l := range listeners {
 		l.add(t.Entries, hosts, cmp.Or(l.guards, &filtered))

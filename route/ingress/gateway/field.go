@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/readdress/readdress/internal/cause"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/internal/class"
@@ -67,7 +68,7 @@ func (f field) unread(names []string, harmless ...string) {
 		if at := f.in("." + name).origin(); slices.Contains(harmless, name) {
 			f.Note(CodeIgnored, at, "the field is ignored: it does not affect routing or rewriting within a listener")
 		} else {
-			f.Warn(CodeUnknownField, at, unknownField)
+			f.Warn(CodeUnknownField, at, unknownField).Err = cause.ErrUnknownKey
 		}
 	}
 }

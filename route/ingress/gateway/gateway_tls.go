@@ -9,6 +9,7 @@ import (
 
 	"github.com/readdress/readdress/internal/jsonread"
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/class"
 	"github.com/readdress/readdress/route/ingress/internal/dialect"
 )
 
@@ -54,12 +55,13 @@ func (g *Gateway) ClientValidation(port int, c *ingress.Cluster) *ClientValidati
 // istioTerminateMode is the option of a listener with which Istio can require client certificates.
 const istioTerminateMode = "gateway.istio.io/tls-terminate-mode"
 
-// warnOfIstioMode warns if mode, the value of that option on the listener at, requires client certificates.
-func warnOfIstioMode(at field, mode string, handled []string) {
+// readIstioMode closes the listener at if mode, the value of that option, requires client certificates.
+func readIstioMode(at field, mode string, handled []string) {
 	isMutual := mode == "MUTUAL" || mode == "ISTIO_MUTUAL"
 	if isMutual && !at.Closed() && !slices.Contains(handled, istioTerminateMode) {
-		at.Warn(CodeUnsupported, at.in(".tls.options").origin(), "with %s Istio requires client certificates, which are not checked here, "+
-			"so the listener's routes are open: %v", mode, dialect.Handle(istioTerminateMode))
+		origin := at.in(".tls.options").origin()
+		at.Record(origin, istioTerminateMode, mode, false)
+		at.Fail(class.Guard, CodeGuard, origin, "with %s Istio requires client certificates, which are not checked here: %v", mode, dialect.Handle(istioTerminateMode))
 	}
 }
 

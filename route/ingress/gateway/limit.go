@@ -116,6 +116,19 @@ type withheld struct {
 	to        ingress.Target
 }
 
+// dropped returns closed copies of the guarded entries of a route that is not served. They name only the
+// Services that the route may refer to, or anybody could close the paths of another namespace.
+func (a *attacher) dropped(entries []ingress.Entry) []ingress.Entry {
+	list := dialect.Dropped(entries...)
+	for i := range list {
+		e := &list[i]
+		e.Backends = slices.DeleteFunc(e.Backends, func(b ingress.Backend) bool {
+			return b.Service.Name != "" && !mayRefer(e.Source.Namespace, b.Service, a.c)
+		})
+	}
+	return slices.DeleteFunc(list, func(e ingress.Entry) bool { return len(e.Backends) == 0 })
+}
+
 // protectRejected keeps other routes from serving the guarded paths of r on the Gateways that reject r, which
 // are given by index. dropped are closed copies of those paths, and each listener will need its own.
 func (a *attacher) protectRejected(r *HTTPRoute, gateways map[int]bool, dropped []ingress.Entry) {

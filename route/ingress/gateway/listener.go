@@ -115,7 +115,7 @@ func readGateway(spec field, g *Gateway, handled []string, c *ingress.Cluster) A
 		}
 		listenerFilters{handled, c}.read(own.in(".filters"), jsonread.Value{Raw: g.filters[l.Name]})
 		if l.Protocol == "HTTPS" && l.TLS != nil && !g.requiresCertificates(l.Port, c) {
-			warnOfIstioMode(own, l.TLS.Options[istioTerminateMode], handled)
+			readIstioMode(own, l.TLS.Options[istioTerminateMode], handled)
 		}
 		out.Listeners = append(out.Listeners, AttachedListener{Listener: l, guards: &dialect.Report{Policies: own.Policies, Reason: own.Reason}})
 	}

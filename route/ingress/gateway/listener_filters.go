@@ -129,7 +129,7 @@ func (a *attacher) readListenerSet(ref ingress.ObjectRef) (list []filteredListen
 		listenerFilters{a.opts.Handled, a.c}.read(own.in(".filters"), jsonread.Value{Raw: dialect.CanonicalJSON(l.Get("filters"))})
 		gatewayMayCheck := slices.Contains(a.opts.Handled, "spec."+clientTLS) // the certificates, for all of its sets
 		if l.Get("protocol").Text() == "HTTPS" && !gatewayMayCheck {
-			warnOfIstioMode(own, l.Get("tls", "options", istioTerminateMode).Text(), a.opts.Handled)
+			readIstioMode(own, l.Get("tls", "options", istioTerminateMode).Text(), a.opts.Handled)
 		}
 		list = append(list, filteredListener{l.Get("name").Text(), own.Report})
 	}

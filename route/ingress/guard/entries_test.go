@@ -142,19 +142,19 @@ func TestNoWayAroundTheGuardOfAnEntry(t *testing.T) {
 			`[{path: /a, upstream: "x:1", ` + guarded + `}, {path: /a/logo, upstream: "x:1"}]`, "/a/logo", 200},
 		"a guarded path that lacks its leading slash is closed": {
 			`[{path: a, upstream: "x:1", ` + guarded + `}, {upstream: "x:1"}]`, "/a", 500},
-		"a guarded path that lacks its leading slash leaves other paths open": {
-			`[{path: a, upstream: "x:1", ` + guarded + `}, {upstream: "x:1"}]`, "/b", 200},
+		"a guarded path that lacks its leading slash closes the other paths too": {
+			`[{path: a, upstream: "x:1", ` + guarded + `}, {upstream: "x:1"}]`, "/b", 500},
 		"a guarded entry with an invalid host closes its path": {
 			`[{host: "https://h", path: /a, upstream: "x:1", ` + guarded + `}, {host: h, upstream: "x:1"}]`, "/a", 500},
 		"a guarded entry with an invalid method closes its path": {
 			`[{path: /a, when: {methods: ["G T"]}, upstream: "x:1", ` + guarded + `}, {upstream: "x:1"}]`, "/a", 500},
-		"a guarded expression with an unsupported lookahead closes its literal prefix": {
+		"a guarded expression with an unsupported lookahead is refused": {
 			`[{path: "/a/(?!x)", path_type: Regex, upstream: "x:1", ` + guarded + `}, {upstream: "x:1"}]`, "/a/y", 500},
-		"an invalid guarded template closes its literal prefix": {
+		"an invalid guarded template is refused": {
 			`[{path: "/a/{id", path_type: Template, upstream: "x:1", ` + guarded + `}, {upstream: "x:1"}]`, "/a/7", 500},
-		"a guarded literal path that looks like a wildcard closes its prefix": {
+		"a guarded literal path that looks like a wildcard is refused": {
 			`[{path: /a/*, upstream: "x:1", ` + guarded + `}, {upstream: "x:1"}]`, "/a/7", 500},
-		"a guarded literal path that looks like a template closes its prefix": {
+		"a guarded literal path that looks like a template is refused": {
 			`[{path: "/a/{id}", upstream: "x:1", ` + guarded + `}, {upstream: "x:1"}]`, "/a/7", 500},
 		"a catch-all entry with the same upstream answers 500 even if it also names a Service": {
 			`[{host: h, path: /a, upstream: "x:1", ` + guarded + `}, {upstream: "x:1", service: {name: s}}]`, "http://other/a", 500},

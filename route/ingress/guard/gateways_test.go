@@ -48,20 +48,21 @@ func TestTheClassDecidesWhetherAGuardIsALeftover(t *testing.T) {
 	for want, clusters := range map[int][][]string{
 		500: {
 			{annotated("apisix-inner", apisixAllowList, prefix+"proxy-body-size: 1m")},
+			{annotated("apisix", officeOnly, apisixAllowList)},
+			{annotated("nginx", higressAllowList)},
+			{annotated("public", officeOnly)},
 			{annotated("public", apisixAllowList)},
 			{annotated("public", apisixAllowList), ingressClass("public", "apisix.apache.org/apisix-ingress-controller")},
 			{annotated("nginx", higressAllowList), takenOver},
 			{annotated("nginx", prefix+"blacklist-source-range: "+office), takenOver},
 		},
-		403: {{annotated("nginx", officeOnly), takenOver}},
-		200: {
-			{annotated("nginx", higressAllowList)},
-			{annotated("nginx", apisixAllowList), takenOver},
-			{annotated("nginx", higressAllowList), ingressClass("nginx", "readdress.example/higress/ingress")},
-			{annotated("alb", apisixAllowList)},
-			{annotated("public", officeOnly)},
-			{annotated("apisix", apisixAllowList), ingressClass("apisix", "k8s.io/ingress-nginx")},
-			{annotated("apisix", apisixAllowList), ingressClass("apisix", "microsoft.com/ingress-yarp")},
+		403: { // beside another guard, a leftover closes nothing
+			{annotated("nginx", officeOnly), takenOver},
+			{annotated("nginx", officeOnly, higressAllowList)},
+			{annotated("nginx", officeOnly, apisixAllowList), takenOver},
+			{annotated("nginx", officeOnly, higressAllowList), ingressClass("nginx", "readdress.example/higress/ingress")},
+			{annotated("alb", officeOnly, apisixAllowList)},
+			{annotated("apisix", officeOnly, apisixAllowList), ingressClass("apisix", "k8s.io/ingress-nginx")},
 		},
 	} {
 		for _, objects := range clusters {

@@ -185,7 +185,6 @@ func TestALimitIsWrappedOnceAndServesOtherRoutesToo(t *testing.T) {
 // These are the rows of "Spellings that are not covered" in docs/gateway/policies.md.
 func TestRemediesForSpellingsThatAreNotCovered(t *testing.T) {
 	for _, c := range []struct{ target, usual, remedy string }{
-		{"/LOGIN", `path: /login`, `path: "/(?i)login", path_type: RegexFirst`},
 		{"/?a=c&a=b", `when: {query: [{name: a, value: b}]}`, `when: {query: [{name: a, test: Present}]}`},
 	} {
 		for policy, refusal := range map[string]int{perHour(1): 429, onlyOffice: 403} {
@@ -197,19 +196,28 @@ func TestRemediesForSpellingsThatAreNotCovered(t *testing.T) {
 	}
 }
 
-// This row of that table needs a further route.
-func TestRemedyForASegmentThatIsReadAsAHost(t *testing.T) {
-	const entries = `{upstream: "x:1"}, {path: /admin, upstream: "x:1", policies: [` + onlyOffice + `]}`
-	targets := []string{"//x/admin", "///x/admin", "/x//admin", "/"}
-	assert.Equal(t, []int{200, 200, 200, 200}, serveFile(t, `[`+entries+`]`).statuses(targets...))
-	assert.Equal(t, []int{400, 400, 200, 200}, serveFile(t, `[`+entries+`, {path: //, path_type: RegexFirst, response: {status: 400}}]`).statuses(targets...))
+func TestASegmentThatIsReadAsAHost(t *testing.T) {
+	const entries = `[{upstream: "x:1"}, {path: /admin, upstream: "x:1", policies: [` + onlyOffice + `]}]`
+	assert.Equal(t, []int{400, 400, 200, 200, 200}, serveFile(t, entries).statuses("//x/admin", "///x/admin", "/x//admin", "//x/cart", "/"))
 }
 
-// This row of that table needs two hosts.
-func TestRemedyForAnEscapedSlashUnderAnotherHost(t *testing.T) {
-	const entries = `{host: h, path: "/pub/{a}", path_type: Template, upstream: "x:1"},
-		{host: staff, path: "/pub/{a}/k", path_type: Template, upstream: "x:1", policies: [` + onlyOffice + `]}`
-	targets := []string{"/pub/x", "/pub/x%2Fk", "/pub/team%2Fapp"}
-	assert.Equal(t, []int{200, 200, 200}, serveFile(t, `[`+entries+`]`).statuses(targets...))
-	assert.Equal(t, []int{200, 400, 400}, serveFile(t, `[`+entries+`, {host: h, path: /, response: {status: 404}}]`).statuses(targets...))
+func TestAnotherLetterCase(t *testing.T) {
+	const entries = `[{upstream: "x:1"}, {path: /login, upstream: "x:1", policies: [%[1]s]}, {path: /Staff/HR, upstream: "x:1", policies: [%[1]s]},
+		{path: /docs, upstream: "x:1", policies: [%[1]s]}, {path: /Docs, upstream: "x:1"}, {path: /blog, upstream: "y:1", policies: [%[1]s]}]`
+	for _, target := range []string{"/LOGIN", "/Login/x", "/%4Cogin", "//LOGIN", "/LOGIN;x", "/LOGIN%2Fx", "//x/LOGIN", "/staff/hr", "/DOCS"} {
+		assert.Equal(t, []int{400}, serveFile(t, fmt.Sprintf(entries, onlyOffice)).statuses(target), target)
+		assert.Equal(t, []int{200, 429}, serveFile(t, fmt.Sprintf(entries, perHour(1))).statuses(target, target), target)
+	}
+	for _, target := range []string{"/Logins", "/Cart/A.PNG", "/Docs", "/Docs/A", "/staff"} {
+		for _, policy := range []string{onlyOffice, perHour(1)} {
+			assert.Equal(t, []int{200, 200}, serveFile(t, fmt.Sprintf(entries, policy)).statuses(target, target), target)
+		}
+	}
+	assert.Equal(t, []int{200}, serveFile(t, fmt.Sprintf(entries, onlyOffice)).statuses("/Blog"), "the guarded backend never sees it")
+}
+
+func TestAnEscapedSlashDoesNotLeadToThePathThatAnotherHostGuards(t *testing.T) {
+	const entries = `[{host: h, path: "/pub/{a}", path_type: Template, upstream: "x:1"},
+		{host: staff, path: "/pub/{a}/k", path_type: Template, upstream: "x:1", policies: [` + onlyOffice + `]}]`
+	assert.Equal(t, []int{200, 400, 200}, serveFile(t, entries).statuses("/pub/x", "/pub/x%2Fk", "/pub/team%2Fapp"))
 }

@@ -69,8 +69,9 @@ func TestHiddenDotsAreRefused(t *testing.T) {
 		{"spelled out behind the same guard", webhook + guarded + `, rules: [{` + spell + `}]}`, "/webhook", 200},
 		{"spelled out for another backend", `{host: h, path: /webhook, upstream: "y:1", rules: [{` + spell + `}]}`, "/webhook", 200},
 
-		{"an escaped slash", template, "/webhook/a%2Fb", 200},
-		{"other dots", template, "/webhook/.%2Fa..b%2F...%2Fc", 200},
+		{"an escaped slash", webhook + "}", "/webhook/a%2Fb", 200},
+		{"an escaped slash that leaves the template", template, "/webhook/a%2Fb", 400},
+		{"other dots", webhook + "}", "/webhook/.%2Fa..b%2F...%2Fc", 200},
 		{"other dots behind a rewrite", public, "/a..b/c../..d%2Fe", 200},
 	} {
 		r := serveFile(t, `[{host: staff, upstream: "x:1"`+guarded+`}, `+c.routes+`]`)
@@ -141,12 +142,11 @@ func TestAnEscapedSemicolonIsReadLikeAPlainOne(t *testing.T) {
 	}
 }
 
-// The manual names these, with their remedies.
-func TestSpellingsWithoutDotsThatStayOpen(t *testing.T) {
+func TestAFixedResponseDoesNotHideTheGuardOfAnotherHost(t *testing.T) {
 	const file = `[{host: h, upstream: "x:1"}, {host: h, path: /admin, response: {status: %d}},
 		{host: staff, path: /admin, upstream: "x:1", policies: [` + onlyOffice + `]}]`
 	paths := []string{"/admin%2Fk", "//admin", "/admin;x", "/admin%3B/k"}
-	assert.Equal(t, []int{200, 200, 200, 200}, serveFile(t, fmt.Sprintf(file, 200)).statuses(paths...))
+	assert.Equal(t, []int{400, 400, 400, 400}, serveFile(t, fmt.Sprintf(file, 200)).statuses(paths...))
 	assert.Equal(t, []int{400, 400, 400, 400}, serveFile(t, fmt.Sprintf(file, 403)).statuses(paths...))
 }
 

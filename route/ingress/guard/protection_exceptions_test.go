@@ -101,7 +101,7 @@ func TestOnlyAMistakenOperatorClosesAGuardedExpression(t *testing.T) {
 	}
 }
 
-func TestGuardedPathWithAMistakeWinsAgainstTheRoutesThatMayTakeIt(t *testing.T) {
+func TestAGuardedPathWithAMistakeIsRefused(t *testing.T) {
 	mistakes := []string{
 		`path: "/jobs/{name/cancel", path_type: Template`,
 		`path: "/jobs/:name/cancel", path_type: Template`,
@@ -118,48 +118,11 @@ func TestGuardedPathWithAMistakeWinsAgainstTheRoutesThatMayTakeIt(t *testing.T) 
 		`path: "/jobs/(?!x)[^/]+/cancel", path_type: RegexFirst`,
 		`path: "/jobs/(", path_type: Regex, priority: -1`,
 	}
-	rivals := []string{
-		`path: "/jobs/{name}/{action}", path_type: Template`,
-		`path: "/jobs/{rest...}", path_type: Template`,
-		`path: "/jobs/7/{action}", path_type: Template, priority: 3`,
-		`path: "/jobs/[0-9]+/c", path_type: RegexFirst`,
-		`path: "/(tasks|jobs)/[0-9]+/c", path_type: RegexFirst`,
-	}
-	const others = `
-- {host: h, path: /jobs/health, upstream: "x:1"}
-- {host: h, path: /jobs/8/cancel, path_type: Exact, upstream: "x:1"}
-- {host: h, path: "/jobs/other/{a}/b", path_type: Template, upstream: "y:1"}
-- {host: h, path: '/(x|jobs)/9/', path_type: RegexFirst, upstream: "y:1"}
-- {host: h, path: "/jobsearch/{text}", path_type: Template, upstream: "x:1"}
-- {host: h, path: "/tasks/{name}/{action}", path_type: Template, upstream: "x:1"}`
 	for _, mistake := range mistakes {
-		for _, rival := range rivals {
-			for _, host := range []string{"h", "", "https://h"} {
-				file := fmt.Sprintf("- {host: h, %s, upstream: 'x:1'}\n- {host: %q, %s, upstream: 'x:1', policies: [%s]}%s", rival, host, mistake, onlyOffice, others)
-				r := serveFile(t, file)
-				assert.Equal(t, 500, r.get(outsider, "/jobs/7/cancel").Code, file)
-				assert.NotEqual(t, 200, r.get(outsider, "//jobs/7/cancel").Code, file)
-				for _, served := range []string{"/jobs/health", "/jobs/8/cancel", "/jobs/other/a/b", "/jobs/9/x", "/jobsearch/go", "/tasks/7/cancel"} {
-					assert.Equal(t, 200, r.get(outsider, served).Code, "%s in\n%s", served, file)
-				}
-			}
+		for _, guard := range []string{"upstream: 'x:1', policies: [" + onlyOffice + "]", "response: {status: 403}"} {
+			file := fmt.Sprintf("[{path: '/jobs/{name}/{action}', path_type: Template, upstream: 'x:1'}, {upstream: 'y:1'}, {%s, %s}]", mistake, guard)
+			assert.Equal(t, []int{500, 500}, serveFile(t, file).statuses("/jobs/7/cancel", "/cart"), file)
 		}
-	}
-}
-
-func TestGuardedPathWithAMistakeSparesTemplatesOfAnotherShape(t *testing.T) {
-	r := serveFile(t, `
-- {host: h, path: "/jobs/:name/cancel", path_type: Template, upstream: "x:1", policies: [`+onlyOffice+`]}
-- {host: h, path: "/jobs/{name}", path_type: Template, upstream: "x:1"}
-- {host: h, path: "/jobs/{name}/logs", path_type: Template, upstream: "x:1"}
-- {host: h, path: "/jobs/{name}/cancel/why", path_type: Template, upstream: "x:1"}
-- {host: h, path: "/jobs/{name}/{action}", path_type: Template, upstream: "x:1"}
-- {upstream: "x:1"}`)
-	for url, want := range map[string]int{
-		"/jobs/7": 200, "/jobs/7/logs": 200, "/jobs/7/cancel/why": 200, "/jobs/7/cancel": 500, "/jobs/7/other": 500,
-		"http://other/jobs/7/logs": 200, "http://other/jobs/7/cancel": 500,
-	} {
-		assert.Equal(t, want, r.get(outsider, url).Code, url)
 	}
 }
 
@@ -171,46 +134,16 @@ func TestAngleBracketsAreAMistakeOnlyAsTheParameterOfAGuard(t *testing.T) {
 		`path: "/jobs/%3Cid%3E/cancel"` + guarded:                              200,
 		`path: "/jobs/(?P<id>[0-9]+)/cancel", path_type: RegexFirst` + guarded: 403,
 	} {
-		r := serveFile(t, `[{upstream: "x:1"}, {path: "/jobs/{id}/logs", path_type: Template, upstream: "x:1"}, {upstream: "x:1", `+fields+`}]`)
-		assert.Equal(t, []int{want, 200}, r.statuses("/jobs/7/cancel", "/jobs/7/logs"), fields)
+		r := serveFile(t, `[{upstream: "x:1"}, {upstream: "x:1", `+fields+`}]`)
+		assert.Equal(t, []int{want}, r.statuses("/jobs/7/cancel"), fields)
 		assert.Equal(t, want == 500, len(r.Problems) > 0, "%s: %v", fields, r.Problems)
 	}
 }
 
-func TestGuardedPathWithAMistakeSparesAnotherBackendUnderAnotherHost(t *testing.T) {
-	r := serveFile(t, `
-- {path: "/jobs/:name/cancel", path_type: Template, upstream: "x:1", policies: [`+onlyOffice+`]}
-- {path: "/jobs/{name}/{action}", path_type: Template, upstream: "x:1"}
-- {host: h, upstream: "y:1"}`)
-	assert.Equal(t, 200, r.get(outsider, "/jobs/7/logs").Code)
-	assert.Equal(t, 500, r.get(outsider, "http://other/jobs/7/logs").Code)
-}
-
-// The last entry has to stay behind the stand-in, although it moves with the first, which the stand-in spares.
-func TestMovingAStandInAheadOpensNothing(t *testing.T) {
-	r := serveFile(t, `
-- {path: "/api/{v}/user", upstream: "x:1", policies: [`+onlyOffice+`]}
-- {path: "/api/v[0-9]+/user", path_type: RegexFirst, upstream: "x:1"}
-- {path: "/[^/]+/user", path_type: RegexFirst, upstream: "x:1"}`)
-	assert.Equal(t, 500, r.get(outsider, "/api/user").Code)
-	assert.Equal(t, 200, r.get(outsider, "/shop/user").Code)
-}
-
-func TestGuardedPathWithAMistakeSparesAPrefixOfAnotherService(t *testing.T) {
-	r := serveFile(t, `
-- {path: "/jobs/:name/cancel", upstream: "x:1", service: {name: x}, policies: [`+onlyOffice+`]}
-- {path: "/jobs/{name}/{action}", path_type: Template, upstream: "x:1", service: {name: x}}
-- {path: /jobs, upstream: "y:1", service: {name: "y"}}`)
-	for _, url := range []string{"/jobs", "/jobs/7", "/jobs/7/cancel"} {
-		assert.Equal(t, 200, r.get(outsider, url).Code, url)
-		assert.Equal(t, "y:1", r.forwarded.URL.Host, url)
-	}
-}
-
-func TestGuardedTemplateThatEndsInAStarClosesItsBeginning(t *testing.T) {
+func TestAGuardedTemplateThatEndsInAStarIsRefused(t *testing.T) {
 	const file = `[{upstream: "x:1"}, {path: "%s", path_type: Template, upstream: "x:1", policies: [` + onlyOffice + `]}]`
 	paths := []string{"/admin", "/admin/users", "/administrator", "/shop"}
-	assert.Equal(t, []int{500, 500, 500, 200}, serveFile(t, fmt.Sprintf(file, "/admin*")).statuses(paths...))
+	assert.Equal(t, []int{500, 500, 500, 500}, serveFile(t, fmt.Sprintf(file, "/admin*")).statuses(paths...))
 	assert.Equal(t, []int{200, 200, 200, 200}, serveFile(t, fmt.Sprintf(file, "/admin%2A")).statuses(paths...))
 }
 

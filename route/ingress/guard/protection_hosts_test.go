@@ -103,13 +103,6 @@ func TestUnservedPrefixIsClosedBesideAnExpressionForItsContent(t *testing.T) {
 	}
 }
 
-// No request has such a host, so the manual lists this among the paths that stay open.
-func TestGuardedIngressWithAnInvalidHostClosesNothing(t *testing.T) {
-	p := newProxy().apply(t, object{host: "*.h"}.String(), object{name: "guarded", host: "https://a.h", annotations: []string{officeOnly}}.String())
-	assert.Equal(t, 200, p.get(outsider, "http://a.h/").Code)
-	assert.True(t, slices.ContainsFunc(p.problems, func(p ingress.Problem) bool { return p.Code == ingress.CodeBadEntry }))
-}
-
 func TestWildcardOfARejectedHTTPRouteIsClosedAtAnyDepth(t *testing.T) {
 	guarded := object{name: "guarded", class: "HTTPRoute", host: "*.h", more: syntaxes[7].guards[0], annotations: []string{"unquoted: false"}}
 	p := newProxy().apply(t, object{host: "-"}.String(), guarded.String())

@@ -53,10 +53,10 @@ func TestAMixedSegmentIsAnExceptionOnlyIfItIsMoreSpecific(t *testing.T) {
 	}
 }
 
-func TestAGuardedTemplateInTheSyntaxOfAnotherRouterStaysClosed(t *testing.T) {
+func TestAGuardedTemplateInTheSyntaxOfAnotherRouterIsRefused(t *testing.T) {
 	for _, guarded := range []string{"/admin/{rest}*", "/admin/${page}", "/admin/{page}+", "/admin/{rest}...", "/admin/{id}(.:format)", "/admin/{id} "} {
 		file := "- {upstream: 'x:1'}\n" + templateEntry(guarded, onlyOffice)
-		assert.Equal(t, []int{500, 200}, serveFile(t, file).statuses("/admin/keys", "/shop"), file)
+		assert.Equal(t, []int{500, 500}, serveFile(t, file).statuses("/admin/keys", "/shop"), file)
 	}
 }
 

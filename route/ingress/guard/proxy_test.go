@@ -12,6 +12,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/readdress/readdress/internal/inspect/indialects"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/dialects"
 	"github.com/readdress/readdress/route/ingress/guard"
@@ -47,7 +48,9 @@ func (p *proxy) apply(t testing.TB, objects ...string) *proxy {
 	require.NoError(t, set.Read("test.yaml", strings.NewReader(strings.Join(objects, "\n---\n"))))
 	cluster := set.Cluster()
 	maps.Copy(cluster.Classes, p.classes)
-	p.site, p.problems = dialects.Load(&set, cluster, &p.opts)
+	// A controller's Site is not refused for a mistake, so it too must leave no way around a guard.
+	config := indialects.Unrefused(dialects.ObjectsOf(&set, &p.opts).Compile(cluster, &p.opts))
+	p.site, p.problems = config.Site, config.Problems
 	p.handler.(*sitehttp.Handler).Swap(p.site)
 	return p
 }

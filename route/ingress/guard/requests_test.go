@@ -36,17 +36,11 @@ func TestConnectionHidesNoHeaderFromAGuard(t *testing.T) {
 	assert.Empty(t, r.forwarded.Header.Get("X-Tenant"), "an open route removes it")
 }
 
-func TestConnectionRemovesAHeaderBehindAGuardThatCannotReadIt(t *testing.T) {
-	for policies, want := range map[string]string{
-		`{access: {allow: [` + office + `]}}`:                                     "",
-		`{access: {allow: [` + office + `], address_header: X-Forwarded-For}}`:    "bank",
-		`{access: {allow: [` + office + `]}, handled: true}`:                      "bank",
-		`{access: {allow: [` + office + `]}}, {opaque: {name: a}, handled: true}`: "bank",
-		`{header_block: {header: X-Tenant, values: [shop]}}`:                      "bank",
-	} {
-		r := serveFile(t, `[{upstream: "x:1", policies: [`+policies+`]}]`)
-		require.Equal(t, 200, r.get(insider, "/", "X-Tenant", "bank", "Connection", "X-Tenant").Code, policies)
-		assert.Equal(t, want, r.forwarded.Header.Get("X-Tenant"), policies)
+func TestConnectionRemovesNoHeaderBehindAnyPolicy(t *testing.T) {
+	for _, policy := range []string{onlyOffice, perHour(5), `{opaque: {name: a}, handled: true}`, `{header_block: {header: X-Tenant, values: [shop]}}`} {
+		r := serveFile(t, `[{upstream: "x:1", policies: [`+policy+`]}]`)
+		require.Equal(t, 200, r.get(insider, "/", "X-Tenant", "bank", "Connection", "X-Tenant").Code, policy)
+		assert.Equal(t, "bank", r.forwarded.Header.Get("X-Tenant"), policy)
 	}
 }
 
@@ -76,20 +70,42 @@ func TestAMethodInLowerCaseCountsAgainstTheLimitOfItsCapitals(t *testing.T) {
 	assert.Equal(t, 429, r.do(httptest.NewRequest("post", "/login", nil)).Code)
 }
 
-func TestAClientCannotSetTheHeaderOfTheRemoteUser(t *testing.T) {
-	for value, want := range map[string]string{
-		"$remote_user": "", `"${remote_user}@shop"`: "", "$Remote_User": "", "$remote_user_id": "root", "$other": "root",
+func TestAClientCannotSetAHeaderThatAnUnsupportedDirectiveWouldReplace(t *testing.T) {
+	for _, c := range []struct{ header, ofNginx, ofHAProxy, want string }{
+		{"X-User", "$remote_user", "%[http_auth_user]", ""},
+		{"X-User", `"${remote_user}@shop"`, "%[ssl_c_s_dn(cn)]@shop", ""},
+		{"X-Country", "$geoip2_city_country_code", "%[src,map_ip(/geo.map)]", ""},
+		{"X-User", `"$http_x_user:$other"`, "%[req.hdr(X-User),lower]", "root"},
+		{"Cookie", "$other", "%[var(txn.cookie)]", "root"},
 	} {
-		snippet := fmt.Sprintf("proxy_set_header X-User %s;", value)
-		for class, annotations := range map[string]values{
-			"nginx":    {"configuration-snippet": snippet},
-			"nginxorg": {"nginx.org/location-snippets": snippet},
+		snippet := fmt.Sprintf("proxy_set_header %s %s;", c.header, c.ofNginx)
+		for _, in := range []struct{ class, key, text string }{
+			{"nginx", "configuration-snippet", snippet},
+			{"nginxorg", "nginx.org/location-snippets", snippet},
+			{"haproxy", "haproxy.org/request-set-header", c.header + " " + c.ofHAProxy},
+			{"haproxy", "haproxy.org/backend-config-snippet", "http-request set-header " + c.header + " " + c.ofHAProxy},
 		} {
-			r := new(rig).load(newIngress("web", class, annotations))
-			require.Equal(t, 200, r.get(outsider, "/", "X-User", "root").Code)
-			assert.Equal(t, want, r.forwarded.Header.Get("X-User"), "%s: %s", class, value)
+			r := new(rig).load(newIngress("web", in.class, values{in.key: in.text}))
+			require.Equal(t, 200, r.get(outsider, "/", c.header, "root").Code, in)
+			assert.Equal(t, c.want, r.forwarded.Header.Get(c.header), in)
 		}
 	}
+}
+
+func TestAResponseFromBehindAGuardIsPrivate(t *testing.T) {
+	r := serveFile(t, `[{upstream: "x:1"}, {path: /admin, upstream: "x:1", policies: [`+onlyOffice+`]}, {path: /search, upstream: "x:1", policies: [`+perHour(5)+`]}]`)
+	for path, want := range map[string]string{"/admin": "private", "/search": "", "/": ""} {
+		assert.Equal(t, want, r.get(insider, path).Header().Get("Cache-Control"), path)
+	}
+}
+
+func TestVaryNamesTheHeadersThatChooseTheRoute(t *testing.T) {
+	r := serveFile(t, `[{upstream: "x:1"}, {path: /shop, upstream: "x:1"},
+		{path: /shop, upstream: "y:1", priority: 1, when: {headers: [{name: x-beta, value: "1"}]}},
+		{path: /shop, upstream: "z:1", priority: 2, when: {cookies: [{name: beta, value: "1"}]}}]`)
+	assert.Equal(t, "X-Beta, Cookie", r.get(outsider, "/shop").Header().Get("Vary"))
+	assert.Equal(t, "X-Beta, Cookie", r.get(outsider, "/shop", "X-Beta", "1").Header().Get("Vary"))
+	assert.Empty(t, r.get(outsider, "/news").Header().Get("Vary"))
 }
 
 // The server fills in the trailers when the body ends, including those that a guard has removed.

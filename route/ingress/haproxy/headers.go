@@ -76,6 +76,9 @@ func (r *reader) headerLines(v dialect.Value) (ops []ingress.HeaderOp) {
 		}
 		if op, bad := headerOp(ingress.SetHeader, field{line[:end], at}, value); bad != nil {
 			r.Error(bad.code, bad.at, "%v; the header is not set", bad.err)
+			if !strings.HasPrefix(v.Name, "response") {
+				ops = append(ops, dialect.Withheld(line[:end], text)...)
+			}
 		} else {
 			ops = append(ops, op)
 		}
@@ -111,6 +114,9 @@ func (r *reader) snippet(h headerRules, v dialect.Value) headerRules {
 			p.Status = 500
 		case !plain, c == class.Rewrite && op.Op != ingress.SetHeader:
 			fail(c, d.Offset, fmt.Sprintf("%q is unsupported (%s)", d, c.Effect()))
+			if replacesRequestHeader(d) && len(h.request)+len(h.response) < maxItems {
+				h.request = append(slices.Clip(h.request), dialect.Withheld(d.Args[1], strings.Join(d.Args[2:], " "))...)
+			}
 		case len(h.request)+len(h.response) == maxItems:
 			fail(c, d.Offset, fmt.Sprintf("only %d header rules are supported", maxItems))
 		case d.Name == "http-request":
@@ -120,6 +126,10 @@ func (r *reader) snippet(h headerRules, v dialect.Value) headerRules {
 		}
 	}
 	return h
+}
+
+func replacesRequestHeader(d snippet.Directive) bool {
+	return d.Name == "http-request" && len(d.Args) > 1 && (d.Args[0] == "set-header" || d.Args[0] == "del-header")
 }
 
 var headerActions = map[string]ingress.HeaderAction{"set-header": ingress.SetHeader, "add-header": ingress.AddHeader}

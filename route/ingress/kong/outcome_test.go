@@ -11,7 +11,7 @@ import (
 	"github.com/readdress/readdress/route/ingress/kong"
 )
 
-func TestGuardOfAnotherControllerWarnsAndLeavesThePathOpen(t *testing.T) {
+func TestGuardsOfOtherControllersAreReported(t *testing.T) {
 	for _, c := range []struct {
 		key, value string
 		warnings   int

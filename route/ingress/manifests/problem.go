@@ -65,8 +65,8 @@ const (
 	// or its kind is misspelled.
 	CodeKind ingress.Code = "manifest-kind" // traits: Comparison, Unread
 	// CodeGuard: a policy, a global plugin, an extension of Istio or a ConfigMap's setting
-	// may restrict access but is not applied, so the paths are open. Fix: enforce it in
-	// the proxy, or follow the message.
+	// may restrict access but is not applied. For a policy that can keep clients out, the
+	// files are refused. Fix: enforce it in the proxy and list it as handled, or follow the message.
 	CodeGuard ingress.Code = "manifest-guard" // traits: Unread
 	// CodeField: Kubernetes would reject the object or drop a field of it, because
 	// the field is unknown, missing or invalid, or kubectl would read it in another way. The

@@ -43,21 +43,23 @@ type Set struct {
 	Survey bool
 
 	surveyState
-	objects    []*Object                     // that are usable
-	byRef      map[ingress.ObjectRef]*Object // by identity, including rejected ones
-	namespaced map[ingress.ObjectRef]*Object // the cluster-wide objects that have a namespace, by identity without it
-	paths      map[string]bool               // real paths of the files that ReadPath has added
-	defaultTLS ingress.ObjectRef             // the first TLSOption named default
-	traefikIDs map[string]ingress.ObjectRef  // the first Middleware of each ID
-	configMaps []*Object                     // including rejected ones and duplicates, whose guards still count
-	salvaged   map[ingress.Source]*Object    // which Locate may not find by identity
-	dropped    []ingress.Entry
-	generated  int // number of names generated
+	objects      []*Object                     // that are usable
+	byRef        map[ingress.ObjectRef]*Object // by identity, including rejected ones
+	namespaced   map[ingress.ObjectRef]*Object // the cluster-wide objects that have a namespace, by identity without it
+	paths        map[string]bool               // real paths of the files that ReadPath has added
+	defaultTLS   ingress.ObjectRef             // the first TLSOption named default
+	traefikIDs   map[string]ingress.ObjectRef  // the first Middleware of each ID
+	configMaps   []*Object                     // including rejected ones and duplicates, whose guards still count
+	salvaged     map[ingress.Source]*Object    // which Locate may not find by identity
+	dropped      []ingress.Entry
+	losingGuards []Problem // those of Problems that may have lost a guard
+	generated    int       // number of names generated
 }
 
 const notAnObject = "this is not a Kubernetes object: write apiVersion, kind and metadata"
 
 func (s *Set) add(o *Object) {
+	defer s.noteLostGuards(o, len(s.Problems))
 	if o.Ref.Kind == "" {
 		s.reportError(ingress.Error, CodeObject, o.Source(), cmp.Or(o.err, o.errorf(nil, notAnObject)))
 		s.salvage(o)

@@ -84,7 +84,11 @@ func TestPlaceholderOpensNoPath(t *testing.T) {
 		var set manifests.Set
 		require.NoError(t, set.Read("a.yaml", strings.NewReader(text+"---\n"+fmt.Sprintf(surveyedIngress, "web", "", "/"))))
 		s, _ := dialects.Load(&set, nil, nil)
-		for path, want := range map[string]string{"/admin/users": want, "/cart": "^forwarded"} {
+		elsewhere := "^forwarded"
+		if s.Err() != nil {
+			elsewhere = "^answered with 500"
+		}
+		for path, want := range map[string]string{"/admin/users": want, "/cart": elsewhere} {
 			assert.Regexp(t, want, s.Explain(site.Request{URL: rewrite.URL{Scheme: "http", Host: "h.example", Path: path}}), text)
 		}
 	}

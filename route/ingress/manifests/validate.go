@@ -35,7 +35,7 @@ func (s *Set) reportUnread(o *Object) {
 	case slices.Contains(trafficKinds, o.Ref.Kind):
 		s.report(ingress.Warning, CodeKind, o, nil, "objects of kind %.128s route traffic but are not read: check their requests by hand, or write them as an Ingress or HTTPRoute", name).Nature = ingress.Unsupported
 	case o.mayGuard():
-		s.report(ingress.Warning, CodeGuard, o, nil, "this %.128s may restrict access but is not read, so the paths that it covers are open: enforce it in the proxy", name).Nature = ingress.Unsupported
+		s.report(ingress.Warning, CodeGuard, o, nil, "this %.128s may restrict access but is not read: enforce it in the proxy, and list its kind or name as handled", name).Nature = ingress.Unsupported
 	default:
 		s.report(ingress.Note, CodeKind, o, nil, "objects of kind %.128s are not read", name)
 	}
@@ -58,11 +58,11 @@ func (o *Object) mayGuard() bool {
 }
 
 // onlyTunes reports whether a policy has settings, and all are known to keep nobody out.
-func onlyTunes(spec *document.Node) (tunes bool) {
+func onlyTunes(spec *document.Node, further ...string) (tunes bool) {
 	for key, value := range spec.Members() {
 		switch name := key.Text(); {
 		case slices.Contains(targetFields, name):
-		case slices.Contains(tuningFields, name) && value.Get("clientValidation") == nil:
+		case slices.Contains(tuningFields, name) && value.Get("clientValidation") == nil, slices.Contains(further, name):
 			tunes = true
 		default:
 			return false
@@ -150,9 +150,9 @@ func (v validator) checkFields(n *document.Node, parent string, known schema) {
 		case isKnown:
 			v.checkFields(value, key.Text(), inner)
 		case key.LacksColon(), lacksSpace(key, value):
-			v.warn(key, withoutValue, key.Text())
+			v.warn(key, withoutValue, key.Text()).Err = cause.ErrUnknownKey
 		default:
-			v.warn(key, "%s has no field %.64q, so Kubernetes rejects or drops it: %s", parent, key.Text(), known.advise(key.Text()))
+			v.warn(key, "%s has no field %.64q, so Kubernetes rejects or drops it: %s", parent, key.Text(), known.advise(key.Text())).Err = cause.ErrUnknownKey
 		}
 	}
 }
@@ -236,7 +236,7 @@ func (v validator) checkMetadata(metadata *document.Node) {
 		switch {
 		case isAnnotationKey(key.Text()): // if it lacks a value, checkSyntax says so
 		case key.LacksColon(), lacksSpace(key, value):
-			v.warn(key, withoutValue, key.Text())
+			v.warn(key, withoutValue, key.Text()).Err = cause.ErrUnknownKey
 		default:
 			v.warn(key, `Kubernetes rejects the annotation name %.128q: write [prefix/]name with letters and digits, joined by "-", "_" or "."`, key.Text())
 		}

@@ -137,7 +137,7 @@ var annotations = dialect.New(dialect.Table[*object]{
 		{Name: "session-cookie-max-age", With: "affinity", Type: dialect.Age, Exact: dialect.NonZero, Doc: "The affinity cookie's Max-Age."},
 		{Name: "session-cookie-name", With: "affinity", Default: "INGRESSCOOKIE", Exact: dialect.Always, Doc: "The affinity cookie's name."},
 		{Name: "session-cookie-path", With: "affinity", Exact: dialect.Always,
-			Doc: "The affinity cookie's Path. The default is the Ingress path, or / for a regular expression."},
+			Doc: "The affinity cookie's Path. The default is the Ingress path. For a regular expression it is the literal segments at its beginning, or /."},
 		{Name: "session-cookie-samesite", With: "affinity", Exact: dialect.Always, Doc: "The affinity cookie's SameSite."},
 		{Name: "session-cookie-secure", With: "affinity", Type: dialect.Bool, Exact: dialect.Always,
 			Doc: "Marks the affinity cookie as Secure, as Compat always does over https."},

@@ -129,8 +129,8 @@ const (
 	// scheme://host[:port] without a path, or "*".
 	CodeCorsOrigin ingress.Code = "nginx-cors-origin"
 	// CodeForeign: an annotation belongs to another controller and has no effect. If it
-	// was access control, the path is open, or answers 500 if the Ingress has the class of
-	// that controller. Fix: use this controller's equivalent, or change the ingress class.
+	// is access control on an Ingress, a path that has no other guard answers 500.
+	// Fix: use this controller's equivalent, or change the ingress class.
 	CodeForeign ingress.Code = "foreign-dialect" // traits: NoEffect
 )
 

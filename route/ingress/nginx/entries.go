@@ -14,6 +14,7 @@ import (
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/internal/dialect"
+	"github.com/readdress/readdress/route/ingress/internal/overlap"
 )
 
 func (p *plan) write(out *ingress.Translation) {
@@ -153,9 +154,28 @@ func (l *location) writeWWW() {
 	write("https", "www-https", rewrite.SetHost(l.s.name+":443"))
 }
 
+// cookiePath returns the default Path of the affinity cookie, or "" for "/". A browser compares it as text, so
+// an expression such as /shop(/|$)(.*) gives only its whole literal segments, and none if it ignores case.
+func (l *location) cookiePath() string {
+	switch {
+	case regexp.QuoteMeta(l.p.Path) == l.p.Path:
+		return l.p.Path
+	case l.allRegex():
+		return ""
+	case l.expr == nil:
+		return l.p.Path
+	}
+	segments := strings.Split(l.expr.Prefix(), "/")
+	return strings.Join(segments[:min(len(segments), 1+overlap.LiteralSegments(&l.pattern))], "/")
+}
+
 func (l *location) write() {
 	if l.Closed() {
-		l.emit(l.ClosedEntry(l.p, l.pattern), l.part)
+		closed := l.ClosedEntry(l.p, l.pattern)
+		if l.canary != nil { // its Service has the same pages, so no other route may lead there
+			closed.Backends = append(closed.Backends, ingress.Backend{Service: l.canaryBackend.Service, Weight: 1, Invalid: true})
+		}
+		l.emit(closed, l.part)
 	}
 	if l.Closed() || l.Omitted() {
 		return
@@ -186,8 +206,8 @@ func (l *location) write() {
 	l.Finish(&e)
 	if e.Affinity != nil && e.Affinity.Path == "" {
 		e.Affinity = new(*e.Affinity)
-		e.Affinity.Path = l.p.Path
-		if l.p.Path == "" || regexp.QuoteMeta(l.p.Path) != l.p.Path && l.allRegex() || e.Affinity.Validate() != nil {
+		e.Affinity.Path = l.cookiePath()
+		if e.Affinity.Path == "" || e.Affinity.Validate() != nil {
 			e.Affinity.Path = "/"
 		}
 	}

@@ -272,7 +272,8 @@ func (h *host) lintNeighbours() {
 		if s.guardedBy == nil || hasOwnGuard || toldClosed == o {
 			continue
 		}
-		guardedInController := s.guardedBy != o && !l.staysBelow(acmePath)
+		sharesCertificate := s.guardedBy.Source.Namespace == o.Source.Namespace && slices.ContainsFunc(s.guardedBy.Policies, isCertificate)
+		guardedInController := s.guardedBy != o && !l.staysBelow(acmePath) && !sharesCertificate
 		if l.guarded || guardedInController {
 			toldClosed = o
 			if l.guarded {

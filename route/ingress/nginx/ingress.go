@@ -105,10 +105,11 @@ func (o *object) scopeGuards() {
 			o.needsLogin = true
 		default:
 			o.Close(f.Code)
-			o.guardsHost = o.guardsHost || strings.HasPrefix(name, "auth-tls-") || name == "ssl-passthrough"
+			o.lacksCertificateCheck = o.lacksCertificateCheck || strings.HasPrefix(name, "auth-tls-")
+			o.guardsHost = o.guardsHost || o.lacksCertificateCheck || name == "ssl-passthrough"
 		}
 	}
-	// In Strict, a client certificate applies only to the paths of this Ingress.
+	// In Strict, a client certificate applies only to the paths of this namespace.
 	o.guardsHost = o.guardsHost || !o.hostWideCertificate && slices.ContainsFunc(o.Policies, isCertificate)
 }
 

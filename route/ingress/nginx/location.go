@@ -86,7 +86,7 @@ func (l *location) closedByHost() bool {
 	if s.guardedBy == nil {
 		return false
 	}
-	coversOtherIngresses := o.hostWideGuards || o.hostWideCertificate && s.guardedBy.guardsHost
+	coversOtherIngresses := o.hostWideGuards || o.hostWideCertificate && s.guardedBy.guardsHost || s.uncheckedBy[o.certificateScope()] != nil
 	snippetCloses := s.snippet != nil && s.snippet.closes
 	// ACME challenges arrive over http, where the host's client certificates do not apply.
 	exempt := l.staysBelow(acmePath) && !snippetCloses
@@ -325,7 +325,7 @@ func (l *location) placeCertificates() {
 	if i := slices.IndexFunc(l.Policies, isCertificate); i >= 0 {
 		first = policy.List{l.Policies[i]}
 	}
-	if p := l.s.clientCertificate; p != nil && (first == nil || p.Required() && first[0].String() != p.String()) {
+	if p := l.s.clientCertificates[l.o.certificateScope()]; p != nil && (first == nil || p.Required() && first[0].String() != p.String()) {
 		first = append(first, *p)
 	}
 	if first == nil {

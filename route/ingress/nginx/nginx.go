@@ -23,6 +23,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/readdress/readdress/internal/cause"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/internal/dialect"
 )
@@ -93,6 +94,9 @@ func (r *rewriter) Rewrite(list []*ingress.Ingress, c *ingress.Cluster) ingress.
 	for i := 0; i < len(p.ordered) && r.OnHost != nil; i++ {
 		p.ordered[i].describe(r.OnHost)
 	}
+	if r.DropIn {
+		ignoreUnreadGuards(out.Problems)
+	}
 	config.Claim(0)
 	out.Entries = ingress.DefaultsLast(out.Entries)
 	return out
@@ -125,4 +129,14 @@ func (r *rewriter) GuardKeys(name string, m *ingress.ConfigMap) []string {
 // Facts implements dialect.Annotated.
 func (r *rewriter) Facts() map[string]dialect.Facts {
 	return map[string]dialect.Facts{r.Name(): annotations}
+}
+
+// ignoreUnreadGuards keeps the paths open whose guards ingress-nginx has never read either. A proxy that takes
+// its place must not take them offline.
+func ignoreUnreadGuards(problems []ingress.Problem) {
+	for i := range problems {
+		if _, isUnread := problems[i].Err.(*cause.UnreadGuard); isUnread {
+			problems[i].Err = nil
+		}
+	}
 }

@@ -41,8 +41,9 @@ type object struct {
 	publicPolicies policy.List // those of publicPaths
 	satisfyAny     bool
 
-	needsLogin bool // an authentication guard closes all paths but publicPaths
-	guardsHost bool // in Compat, a guard closes the paths of other Ingresses too
+	needsLogin            bool // an authentication guard closes all paths but publicPaths
+	lacksCertificateCheck bool // it asks for a client certificate that the proxy cannot check
+	guardsHost            bool // in Compat, a guard closes the paths of other Ingresses too
 
 	plainPaths, publicPaths string // lists of prefixes that need no https, and no login
 	hostStatus              int    // of the redirects to https and www

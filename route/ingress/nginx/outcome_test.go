@@ -64,11 +64,13 @@ func TestACMEChallenge(t *testing.T) {
 
 func TestStrictWarnsOfHostWideGuard(t *testing.T) {
 	for _, guard := range []values{{"auth-tls-secret": "shop/ca"}, {"server-snippet": "deny all;"}} {
-		problems := nginx.New(nil).Rewrite([]*ingress.Ingress{made(guard), named("other", "h", nil, "Prefix /a")}, nil).Problems
+		other := named("other", "h", nil, "Prefix /a")
+		other.Namespace = "blog"
+		problems := nginx.New(nil).Rewrite([]*ingress.Ingress{made(guard), other}, nil).Problems
 		require.Len(t, problems, 2)
-		assert.Regexp(t, "^warning: Ingress shop/other .*the path is open", problems[1].Error())
+		assert.Regexp(t, "^warning: Ingress blog/other .*the path is open", problems[1].Error()+problems[0].Error())
 
-		problems = nginx.New(nil).Rewrite([]*ingress.Ingress{named("bare", "h", guard), named("other", "h", nil, "Prefix /a")}, nil).Problems
+		problems = nginx.New(nil).Rewrite([]*ingress.Ingress{named("bare", "h", guard), other}, nil).Problems
 		assert.Contains(t, problems[len(problems)-1].Detail, "the path is open")
 	}
 }

@@ -49,8 +49,10 @@ type server struct {
 	snippet      *script  // the server-snippet that applies
 	snippetBy    *object  // the Ingress that snippet comes from
 
-	clientCertificate *policy.Policy // see addCertificate
-	upstreamTLS       *object        // the first Ingress with proxy-ssl-secret
+	// These two are by certificateScope; see addCertificate.
+	clientCertificates map[string]*policy.Policy
+	uncheckedBy        map[string]*object // the first Ingress whose certificates the proxy cannot check
+	upstreamTLS        *object            // the first Ingress with proxy-ssl-secret
 }
 
 // A pathKey identifies a path within its host. It does not tell the pathTypes Prefix and
@@ -364,14 +366,36 @@ func (s *server) handshake() Host {
 	return Host{Name: s.name, Source: s.securedBy.Source, Secrets: s.securedBy.secretsFor(s.name)}
 }
 
-// addCertificate applies the auth-tls settings of o to the whole host, if the profile asks for
-// that and no older Ingress has any. Only settings that the proxy enforces count.
+// certificateScope returns what the Ingresses of a host have in common if they share a client certificate. In
+// Strict that is their namespace, so that no tenant can stop the paths of another.
+func (o *object) certificateScope() string {
+	if o.hostWideCertificate {
+		return ""
+	}
+	return o.Source.Namespace
+}
+
+// addCertificate applies the auth-tls settings of o to the other paths of the host in its scope, unless an
+// older Ingress has any. If the proxy does not enforce them, they close those paths.
 func (s *server) addCertificate(o *object) {
+	scope := o.certificateScope()
+	if o.lacksCertificateCheck && s.uncheckedBy[scope] == nil {
+		s.uncheckedBy = with(s.uncheckedBy, scope, o)
+	}
 	switch i := slices.IndexFunc(o.Policies, isCertificate); {
-	case i < 0 || !o.hostWideCertificate:
-	case s.clientCertificate == nil:
-		s.clientCertificate = new(o.Policies[i])
-	case s.clientCertificate.String() != o.Policies[i].String():
+	case i < 0:
+	case s.clientCertificates[scope] == nil:
+		s.clientCertificates = with(s.clientCertificates, scope, new(o.Policies[i]))
+	case s.clientCertificates[scope].String() != o.Policies[i].String():
 		o.Warn(CodeAccess, rewrite.Origin{Key: certificateKey}, "the controller uses only the oldest auth-tls settings of %.64s, but here clients of this Ingress have to satisfy both: make them the same", s.name)
 	}
+}
+
+// with sets a key of a map that may be nil, since few hosts need one.
+func with[V any](m map[string]V, key string, value V) map[string]V {
+	if m == nil {
+		m = make(map[string]V)
+	}
+	m[key] = value
+	return m
 }

@@ -87,18 +87,38 @@ func (r *snippetReader) header(d snippet.Directive, list *[]ingress.HeaderOp, op
 	switch {
 	case err != nil:
 		r.fail(class.Header, CodeVariable, "%s: %v", d, err)
-		namesClient := strings.Contains(text, "ssl_client_") || snippet.HasRemoteUser(text)
-		if list == &r.request && namesClient && token.Is(name) && !token.IsFraming(name) {
-			*list = append(*list, ingress.HeaderOp{Op: ingress.RemoveHeader, Name: name}) // or the client could name itself
-		}
+		r.withhold(list, op, name, text)
 	case !token.Is(name) || strings.ContainsFunc(text, dialect.IsControl):
 		r.o.Error(CodeValue, r.at, "%s: the name or the value has an invalid character, so the header is not set", d)
+		r.withhold(list, op, name, text)
 	case r.expanded+size > maxText:
 		r.o.Error(CodeValue, r.at, "%s: values with variables may have %d bytes in all, and %d may depend on the request, so the header is not set", d, maxText, maxTemplates)
+		r.withhold(list, op, name, text)
 	case text == "":
 		*list = append(*list, ingress.HeaderOp{Op: ingress.RemoveHeader, Name: name})
 	default:
 		r.expanded += size
 		*list = append(*list, ingress.HeaderOp{Op: op, Name: name, Value: text})
 	}
+}
+
+// withhold removes the client's value of a header that cannot be set, unless the authentication service
+// supplies that header, in which case the client's never passes.
+func (r *snippetReader) withhold(list *[]ingress.HeaderOp, op ingress.HeaderAction, name, text string) {
+	if list == &r.request && op == ingress.SetHeader && !r.o.getsFromAuthentication(name) {
+		*list = append(*list, dialect.Withheld(name, text)...)
+	}
+}
+
+// getsFromAuthentication reports whether a header is among the response headers of the auth-url that applies to o.
+func (o *object) getsFromAuthentication(header string) bool {
+	names := o.Get("auth-response-headers").Text
+	if !o.Get("auth-url").Set {
+		names = ""
+		if o.settings["global-auth-url"] != "" && o.Get("enable-global-auth").Text != "false" {
+			names = o.settings["global-auth-response-headers"]
+		}
+	}
+	isHeader := func(name string) bool { return strings.EqualFold(strings.TrimSpace(name), header) }
+	return slices.ContainsFunc(strings.Split(names, ","), isHeader)
 }

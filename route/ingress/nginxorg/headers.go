@@ -31,8 +31,8 @@ func (o *object) directive(b *block, at rewrite.Origin, d snippet.Directive) {
 	case c != class.Header, strings.Contains(text, "$"), !sets && d.Name != "add_header" && d.Name != "proxy_hide_header":
 		report.Fail(c, CodeUnsupported, at, "%s is unsupported (%s): %v", d, c.Effect(), dialect.Handle(""))
 		isInEffect := sets && c == class.Header && b != &o.server
-		if isInEffect && snippet.HasRemoteUser(text) && token.Is(name) && !token.IsFraming(name) {
-			b.request = append(b.request, ingress.HeaderOp{Op: ingress.RemoveHeader, Name: name}) // or the client could name itself
+		if isInEffect && len(b.request) < maxHeaders {
+			b.request = append(b.request, dialect.Withheld(name, text)...)
 		}
 	case !token.Is(name) || strings.ContainsFunc(text, dialect.IsControl):
 		report.Fail(c, CodeValue, at, "%s has an invalid character: remove it", d)

@@ -67,8 +67,8 @@ type Decision struct {
 	// answer with: that of a refusal if Err is set, of a redirect if Location is
 	// set, or else of a CORS preflight.
 	Status int
-	// Err is [route.ErrNoRoute] for 404, and matches [rewrite.ErrRefused] for 400.
-	// It is also set for a fixed response of any status; see [Decision.Response].
+	// Err is [route.ErrNoRoute] for 404, matches [rewrite.ErrRefused] for 400, and is that of
+	// [Site.Err] for 500. It is also set for a fixed response of any status; see [Decision.Response].
 	Err error
 	// Location is the target of a redirect.
 	Location string
@@ -118,7 +118,8 @@ func (d *Decision) Response() *ingress.Response {
 // If /admin is guarded or closed, then spellings such as //admin, /admin%2Fx and
 // /admin;x are refused rather than given to a broader route, because many backends
 // would take them for it. So is /%40corp for /@corp, and the method "delete" if only DELETE is
-// guarded. Checking such a request allocates.
+// guarded. /Admin and //x/admin are refused if the broader route leads to the guarded Service.
+// Checking such a request allocates.
 //
 // If the Site's Input keeps dot-segments, a path with "..", plain or hidden as in /img/..%2Fadmin, is
 // still refused if the backend has a closed route, or a guard that the request's route lacks. So is
@@ -141,7 +142,10 @@ func (s *Site) decide(client netip.Addr, d *Decision, r *Request, scratch *rewri
 	buffer := d.buffer
 	*d = Decision{} // a literal with the buffer would be built aside and copied
 	d.buffer, d.site, d.port = buffer, s, r.Port
-	err := s.locate(d, r, scratch)
+	err := s.Err()
+	if err == nil {
+		err = s.locate(d, r, scratch)
+	}
 	if err == nil {
 		err = d.apply(r, scratch)
 		if d.Route.templates != nil {
@@ -151,8 +155,10 @@ func (s *Site) decide(client netip.Addr, d *Decision, r *Request, scratch *rewri
 		// No table was asked, so the URL has yet to be validated.
 		err = new(Site).lookup(d, r, scratch)
 	}
-	switch {
+	switch _, isRefused := err.(*ingress.LostGuardError); {
 	case err == nil:
+	case isRefused:
+		d.Status, d.Err = statusInternalError, err
 	case errors.Is(err, route.ErrNoRoute):
 		d.Status, d.Err = statusNotFound, err
 	default:
@@ -180,6 +186,10 @@ func (s *Site) locate(d *Decision, r *Request, scratch *rewrite.Scratch) error {
 func (s *Site) find(d *Decision, r *Request, scratch *rewrite.Scratch) (*Site, error) {
 	switch {
 	case s == nil:
+	case s.refusal != nil: // it is a part of another Site
+		if _, err := s.withRefusal(nil).find(d, r, scratch); !errors.Is(err, route.ErrNoRoute) {
+			return nil, s.refusal
+		}
 	case s.table != nil:
 		return s, s.lookup(d, r, scratch)
 	case s.choose != nil:

@@ -106,7 +106,7 @@ func TestNotesOnEntriesThatEnforcersDoNotOpen(t *testing.T) {
 	const guarded = "policies: [" + allowed + "]"
 	assert.Equal(t, []string{"note no-backend "}, problemsOf(t, "[{"+guarded+"}]", enforcesAll))
 	assert.Equal(t, []string{"note guard-unenforced rules"}, problemsOf(t, "[{"+pool+", "+early+", "+guarded+"}]", enforcesAll))
-	assert.Equal(t, []string{"error guard-dropped path", "note route-never-matches path"}, problemsOf(t, "[{path: /a/*, "+pool+", "+guarded+"}]", enforcesAll))
+	assert.Equal(t, []string{"error guard-lost path", "note route-never-matches path"}, problemsOf(t, "[{path: /a/*, "+pool+", "+guarded+"}]", enforcesAll))
 }
 
 func TestErrorsOfTheGuard(t *testing.T) {

@@ -10,7 +10,6 @@ import (
 	"sync"
 
 	"github.com/readdress/readdress/internal/cause"
-	"github.com/readdress/readdress/internal/inspect/iningress"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
@@ -75,16 +74,16 @@ func policyOrigin(i int) rewrite.Origin { return rewrite.Origin{Key: fmt.Sprintf
 // protect changes entries so that there is no way around their guards, and returns the entries that
 // have to be added for that. The others keep their places and their faults, for Build to report.
 func (v *review) protect(entries []ingress.Entry) (added []ingress.Entry) {
-	t, indexes, rivals := v.routable(entries)
+	t, indexes := v.routable(entries)
 	given := len(t.Entries)
 	t.Validate(v.cluster)
 	t.Problems = nil
-	iningress.ProtectFrom(&t, rivals, v.cluster)
+	t.Protect(nil, v.cluster)
 
 	for k, e := range t.Entries {
 		e.Source = v.ownSource(e.Source)
 		switch {
-		case k >= given || indexes[k] < 0:
+		case k >= given:
 			added = append(added, e)
 		case e.Closed == ingress.CodeBypass:
 			entries[indexes[k]] = e
@@ -148,48 +147,17 @@ func (v *review) ownSource(s ingress.Source) ingress.Source {
 	return own
 }
 
-// routable returns the entries that a table accepts, with the index of each. A protected one
-// that does not get the requests that it is meant for has a stand-in, whose index is -1.
-func (v *review) routable(entries []ingress.Entry) (t ingress.Translation, indexes []int, rivals iningress.Rivals) {
-	rivals, paths := make(iningress.Rivals), make(pathCache)
-	add := func(e ingress.Entry, index int) { t.Entries, indexes = append(t.Entries, e), append(indexes, index) }
-	addStandIn := func(e ingress.Entry, p route.Pattern, isWidened bool) {
-		if isWidened {
-			rivals[len(t.Entries)] = newMistake(e, p, paths).isRival
-		}
-		e.Pattern, e.When = p, route.Conditions{}
-		e.Close(ingress.CodeBadEntry)
-		add(e, -1)
-	}
+// routable returns the entries that a table accepts, with the index of each.
+func (v *review) routable(entries []ingress.Entry) (t ingress.Translation, indexes []int) {
 	for i, e := range entries {
-		isListed := !advice.FromManifest(&e)
-		if isListed {
+		if !advice.FromManifest(&e) {
 			e.Source, e.Backends = ingress.Source{Kind: kindListed, Name: strconv.Itoa(i)}, byAddress(e.Backends)
 		}
-		isValid := judge.Route(e.Pattern, e.When, v.cluster) == nil
-		if isValid {
-			add(e, i)
-		}
-		if e.Protection() < ingress.ClosedForCause {
-			continue
-		}
-		p := v.withValidHost(e.Pattern)
-		switch {
-		case !isValid && judge.Pattern(p, v.cluster) != nil:
-			addStandIn(e, v.widened(p), true)
-		case isListed && e.Policies.Guarded() && looksLikeAnotherType(p):
-			wider := v.widened(p)
-			addStandIn(e, wider, true)
-			v.report(i, ingress.Problem{
-				Code: ingress.CodeDropped, Status: statusInternalError, Origin: rewrite.Origin{Key: "path"},
-				Detail: fmt.Sprintf("the guard would miss the paths that this seems to mean, so those that begin with %.64q answer 500: %s",
-					wider.Path, remedyForType(p)),
-			})
-		case !isValid:
-			addStandIn(e, p, false)
+		if judge.Route(e.Pattern, e.When, v.cluster) == nil {
+			t.Entries, indexes = append(t.Entries, e), append(indexes, i)
 		}
 	}
-	return t, indexes, rivals
+	return t, indexes
 }
 
 // byAddress returns backends, each of which also counts as its Upstream if it names a Service.

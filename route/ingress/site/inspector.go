@@ -28,3 +28,14 @@ func (inspector) AddGuards(s *Site, all map[ingress.Target][]*ingress.Entry) {
 		r.allGuards = all
 	}
 }
+
+func (inspector) WithRefusal(s *Site, why *ingress.LostGuardError) *Site { return s.withRefusal(why) }
+
+func (inspector) HasRefusal(s *Site) bool {
+	for part := range s.walk {
+		if part.refusal != nil {
+			return true
+		}
+	}
+	return false
+}

@@ -48,7 +48,7 @@ func TestExplanationNamesTheLimitOfAnotherRoute(t *testing.T) {
 
 func TestOrdinaryPathsBesideALimitDoNotAllocate(t *testing.T) {
 	s := site.Join(limitedLogin(true))
-	for _, url := range []string{"http://h/login", "http://h/files/a%20b?next=//login;x"} {
+	for _, url := range []string{"http://h/login", "http://h/files/a%20b?next=//login;x", "http://h/Cart/A.PNG"} {
 		w, r := new(worker), request(t, url, nil)
 		assert.Zero(t, testing.AllocsPerRun(100, func() { w.handle(s, r) }), url)
 		assert.Empty(t, w.decision.OtherLimits(), url)
@@ -72,4 +72,11 @@ func BenchmarkDecideBesideALimit(b *testing.B) {
 			}
 		})
 	}
+}
+
+func TestCapitalsBesideAGuardDoNotAllocate(t *testing.T) {
+	refusal := &ingress.Response{Status: 403}
+	s, _ := site.New([]ingress.Entry{{Backends: to("app")}, {Pattern: path("/admin"), Response: refusal}, {Pattern: path("/Staff"), Response: refusal}}, nil)
+	w, r := new(worker), request(t, "http://h/Cart/A.PNG", nil)
+	assert.Zero(t, testing.AllocsPerRun(100, func() { w.handle(s, r) }))
 }

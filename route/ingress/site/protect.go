@@ -211,7 +211,13 @@ func (s *Site) checkReadings(d *Decision, r *Request) error {
 		switch {
 		case err != nil:
 			return err
-		case g == nil, g == chosen:
+		case g == chosen:
+		case g == nil, g.Entry.Response != nil && !g.protected:
+			// This host does not forward the reading, but another may guard it for the same Service.
+			isOtherPath := read.url.Path != d.located.Path && read.url.Path != d.Client.Path
+			if isOtherPath && !read.counted && read.method == "" && s.protectsPath(chosen, read.url.Path) {
+				return errDisguised
+			}
 		case read.rare && !g.Entry.Response.Refuses() && !s.protectsPath(chosen, read.url.Path):
 			// Few backends read the path like this, so it counts only if g refuses or a Service of chosen protects it.
 		case g.protected && chosen.Entry.WeakerThan(g.Entry): // as for //admin
@@ -219,7 +225,7 @@ func (s *Site) checkReadings(d *Decision, r *Request) error {
 		case g.protected, read.counted:
 			// Either chosen is as strict as g, or g is open and the reading is a counted one, which no backend sees.
 			// To a backend, /%20%20 has two characters, so it is also tried as /~~ against expressions like /.{1,4}$.
-		case g.Entry.Response == nil && !g.reaches(chosen) && s.protectsServiceOf(chosen, r) && !s.isHarmless(read, g, d):
+		case !g.reaches(chosen) && s.protectsServiceOf(chosen, r) && !s.isHarmless(read, g, d):
 			// g is open but leads elsewhere, and may hide a protected route. Over http, the reading /admin of //admin
 			// may find the redirect to https and not the guard behind it, while chosen forwards //admin unguarded.
 			// isHarmless excuses a reading that merely falls back on a broader open route.

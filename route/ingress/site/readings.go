@@ -16,15 +16,17 @@ import (
 
 // spellings says which of the rarer ways to spell a URL matter to a set of routes.
 type spellings struct {
-	reserved string                 // the characters in their paths that a client could escape
-	params   []string               // the query parameters that they test
-	counts   bool                   // one of them is an expression that counts characters; see spelling.Counts
-	mixed    spelling.MixedSegments // of their templates
+	reserved   string                 // the characters in their paths that a client could escape
+	params     []string               // the query parameters that they test
+	counts     bool                   // one of them is an expression that counts characters; see spelling.Counts
+	mixed      spelling.MixedSegments // of their templates
+	beginnings spelling.Beginnings    // of their paths
 }
 
 func (p *spellings) addRoute(r *Route) {
 	p.counts = p.counts || r.counts
 	p.addReserved(r.Entry.Pattern.Path)
+	p.beginnings.Add(r.path.Literal())
 	if r.Entry.Pattern.Type == route.Template {
 		p.mixed = p.mixed.Add(r.Entry.Pattern.Path)
 	}
@@ -36,6 +38,7 @@ func (p *spellings) addRoute(r *Route) {
 func (p *spellings) addAll(other *spellings) {
 	p.counts = p.counts || other.counts
 	p.addReserved(other.reserved)
+	p.beginnings.AddAll(&other.beginnings)
 	if p.mixed == nil && other.mixed != nil {
 		p.mixed = spelling.MixedSegments{}
 	}
@@ -64,15 +67,15 @@ type reading struct {
 	url     rewrite.URL
 	method  string // in capitals, or "" for the request's own
 	counted bool   // its path comes from spelling.Counted, and means something only to a route that counts
-	rare    bool   // it comes from spelling.RareReadings
+	rare    bool   // it comes from spelling.RareReadings, or has another letter case
 }
 
 // readings returns the other ways to read r, for which d is the decision, before and after its
 // BeforeLocation rules. For an ordinary request it returns nil without allocating.
 func (p *spellings) readings(d *Decision, r *Request) []reading {
-	list := p.appendReadings(nil, &d.located)
+	list := p.appendReadings(nil, &d.located, d.Route)
 	if d.located.Path != d.Client.Path {
-		list = p.appendReadings(list, &d.Client)
+		list = p.appendReadings(list, &d.Client, d.Route)
 	}
 	// Some backends, such as Flask, take the method "delete" for DELETE.
 	method := r.method()
@@ -93,10 +96,16 @@ type withMethod struct {
 
 func (r withMethod) Method() string { return r.method }
 
-func (p *spellings) appendReadings(list []reading, u *rewrite.URL) []reading {
-	list = p.appendVariants(list, u, spelling.Readings(u.Path, p.reserved), false)
-	if paths := spelling.RareReadings(u.Path); paths != nil {
-		list = p.appendVariants(list, u, paths, true)
+func (p *spellings) appendReadings(list []reading, u *rewrite.URL, chosen *Route) []reading {
+	usual, rare := spelling.Readings(u.Path, p.reserved), spelling.RareReadings(u.Path)
+	own := chosen.path.Literal()
+	for _, path := range slices.Concat(usual, rare) {
+		rare = p.beginnings.AppendReadings(rare, path, own)
+	}
+	rare = p.beginnings.AppendReadings(rare, u.Path, own)
+	list = p.appendVariants(list, u, usual, false)
+	if rare != nil {
+		list = p.appendVariants(list, u, rare, true)
 	}
 	return list
 }

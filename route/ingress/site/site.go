@@ -34,7 +34,8 @@ type Options struct {
 // apart from the position of its traffic splits. A nil or zero Site has no routes.
 type Site struct {
 	protected protection
-	limited   *spellings // of the routes with limits, or nil if there are none
+	limited   *spellings              // of the routes with limits, or nil if there are none
+	refusal   *ingress.LostGuardError // see Err
 
 	// These are set by New.
 	input       rewrite.Input
@@ -79,7 +80,8 @@ func (r *Route) redirectsHTTP() bool { return r.Entry.Redirect != nil && r.Entry
 //
 // The problems begin with those of Options.Guard, and of [ingress.Build]: an entry that does not
 // compile answers 500, and the others are served. One with an invalid host, path or condition is
-// left out instead, unless it keeps clients out and Options.Guard is set. These problems are
+// left out instead. If such an entry keeps clients out, or the literal path of one that does looks
+// like a pattern, the Site is refused as a whole; see [Site.Err]. These problems are
 // followed by notes with the findings of [rewrite.Program.Lint] and [route.Table.Lint], and by
 // those of [ingress.CodeRuleScope].
 //
@@ -111,20 +113,18 @@ func New(entries []ingress.Entry, opts *Options) (*Site, []ingress.Problem) {
 	}
 	var problems []ingress.Problem
 	indexes, next := make([]int, 0, len(entries)), 0 // of each route's entry
+	paths := make([]overlap.Path, len(entries))
 	s.table, problems = ingress.Build(entries, opts.Cluster, func(e *ingress.Entry, compiled *ingress.Compiled) (*Route, error) {
-		r, err := s.add(e, compiled)
+		r, err := s.add(e, compiled, &paths[next])
 		if err == nil {
 			indexes = append(indexes, next)
 		}
 		next++
 		return r, err
 	})
-	paths := make([]overlap.Path, len(s.routes))
-	for i, r := range s.routes {
-		r.path, paths[i].Of = &paths[i], &r.Entry.Pattern
-	}
 	v.problems = append(v.problems, problems...)
-	v.checkRoutes(s, indexes)
+	s.refusal = v.refuseLostGuards()
+	v.checkRoutes(s.withRefusal(nil), indexes)
 	return s, v.problems
 }
 
@@ -142,8 +142,9 @@ func OfProgram(p *rewrite.Program) *Site {
 	return &Site{table: table, routes: []*Route{r}}
 }
 
-func (s *Site) add(e *ingress.Entry, compiled *ingress.Compiled) (*Route, error) {
-	r := &Route{Entry: e, Compiled: compiled, upstreams: make([]string, len(e.Backends))}
+func (s *Site) add(e *ingress.Entry, compiled *ingress.Compiled, path *overlap.Path) (*Route, error) {
+	path.Of = &e.Pattern
+	r := &Route{Entry: e, Compiled: compiled, upstreams: make([]string, len(e.Backends)), path: path}
 	for i := range e.Backends {
 		r.upstreams[i] = e.Backends[i].Upstream
 	}

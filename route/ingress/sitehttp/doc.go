@@ -36,9 +36,11 @@
 // pass, and adds a request ID.
 //
 // The standard hop-by-hop headers are never forwarded. Other headers that a client names in
-// Connection are removed too, unless that could hide one from a guard. So a route keeps them if it has
-// any other guard than an address list without AddressHeader, a basic login or a client certificate, or if
-// its guard is handled.
+// Connection are removed too, except on a route with a policy or middleware, from which that could hide them.
+//
+// A response from behind a guard gets Cache-Control: private, and one with nosniff but without a type gets
+// the type */*, both as in package rewritehttp. Vary names the headers that choose among the routes of the
+// request's host and path, as that of a canary does.
 //
 // # Failures
 //

@@ -89,7 +89,7 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 
 	x.decide(c)
 	if x.route != nil {
-		client.deadline = orNever(x.route.timeouts.Request)
+		out.route, client.deadline = x.route, orNever(x.route.timeouts.Request)
 		if r.TLS != nil {
 			out.hsts = x.route.HSTS
 		}

@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"hash/maphash"
 	"net/http"
-	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -69,7 +68,9 @@ type route struct {
 	middleware  http.Handler                 // nil if there is none
 	limits      map[*policy.Policy]*junction // for the requests of other routes
 	cookieDepth int                          // how many segments the path of the affinity cookie has by default
-	keepsListed bool                         // the headers that Connection names are not removed; see mayRefuseByHeader
+	keepsListed bool                         // the headers that Connection names are not removed; see prepareHeader
+	choosers    []string                     // the headers for Vary
+	isGuarded   bool
 
 	mirrors    []mirror
 	pages      []errorPage
@@ -111,10 +112,15 @@ func (h *Handler) age() time.Duration { return time.Since(h.created) }
 // progress finish with the old one.
 // Connections, the health of endpoints and the position of each weighted
 // split carry over.
+//
+// If s is refused, as [site.Site.Err] reports, a previous Site that is not refused stays in place.
 func (h *Handler) Swap(s *site.Site) {
 	h.swapping.Lock()
 	defer h.swapping.Unlock()
 	old := h.config.Load()
+	if s.Err() != nil && old.site != nil && old.site.Err() == nil {
+		return
+	}
 	c := &config{
 		routes:    make(map[*site.Route]*route, len(old.routes)),
 		balancers: make(map[string]*balancer, len(old.balancers)),
@@ -122,8 +128,12 @@ func (h *Handler) Swap(s *site.Site) {
 		verifiers:   make(map[verifierKey]*tls.Config),
 		authorities: make(map[string]*x509.CertPool),
 	}
+	choosers := choosingHeaders(s)
 	for r := range s.Routes() {
 		c.routes[r] = h.newRoute(r, c, old)
+		if len(choosers) > 0 {
+			c.routes[r].choosers = choosers[hostAndPath(r)]
+		}
 	}
 	c.site = s.Continue(old.site)
 	h.config.Store(c)
@@ -137,9 +147,10 @@ func (h *Handler) newRoute(from *site.Route, c, old *config) *route {
 		timeouts:    mergeTimeouts(e.Timeouts, h.opts.Timeouts),
 		maxBodySize: cmp.Or(e.MaxBodySize, h.opts.MaxBodySize),
 		backends:    make([]backend, len(e.Backends)),
-		keepsListed: slices.ContainsFunc(e.Policies, mayRefuseByHeader),
+		isGuarded:   e.Policies.Guarded() && !e.IsClosed(),
 	}
 	r.middleware, r.limits = h.middleware(from)
+	r.keepsListed = len(e.Policies) > 0 || r.middleware != nil
 	if e.Affinity != nil {
 		r.cookieDepth = overlap.LiteralSegments(&e.Pattern)
 	}

@@ -12,24 +12,13 @@ import (
 	"github.com/readdress/readdress/internal/vary"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
-	"github.com/readdress/readdress/route/ingress/policy"
 )
-
-// mayRefuseByHeader reports whether p is a guard that a client could pass by hiding a header. Conditions
-// and templates have read all headers, so the route of such a guard keeps those that Connection names, as
-// nginx does. Hiding Authorization from a basic login only gets the client refused.
-func mayRefuseByHeader(p policy.Policy) bool {
-	switch spec := p.Spec.(type) {
-	case *policy.Access:
-		return p.Required() && (p.Handled || spec.External != nil || spec.AddressHeader != "")
-	case *policy.ClientCertificate:
-		return p.Handled
-	}
-	return p.Required()
-}
 
 // prepareHeader fills x.header with what the backend may see of the client's
 // headers, and with the forwarding headers.
+//
+// Policies and middleware read x.header, so a client could hide a header from them by naming it in
+// Connection. Their requests therefore keep such headers, as they do in nginx.
 func (x *exchange) prepareHeader() {
 	in := x.r.Header
 	for name, values := range in {
@@ -37,7 +26,7 @@ func (x *exchange) prepareHeader() {
 			x.header[name] = values
 		}
 	}
-	if !x.route.keepsListed {
+	if !x.route.keepsListed && len(x.decision.OtherLimits()) == 0 {
 		removeListed(x.header, in["Connection"])
 	}
 	if httpguts.HeaderValuesContainsToken(in["Te"], "trailers") {

@@ -159,7 +159,14 @@ func TestMiddleware(t *testing.T) {
 				assert.NotContains(rig, fmt.Sprint(r.Header), "forged")
 				return http.StatusForbidden
 			})}, api(rig.down()))
-			rig.expect(p.do(get("X-Real-IP: forged", "Connection: A", "A: forged")), message{"status": "403"})
+			rig.expect(p.do(get("X-Real-IP: forged")), message{"status": "403"})
+		})
+		rig.run("sees a header that Connection names", func(rig *testRig) {
+			p := rig.proxy(sitehttp.Options{Middleware: before(func(_ http.ResponseWriter, r *http.Request) int {
+				assert.Equal(rig, "crawler", r.Header.Get("User-Agent"))
+				return http.StatusForbidden
+			})}, api(rig.down()))
+			rig.expect(p.do(get("Connection: User-Agent", "User-Agent: crawler")), message{"status": "403"})
 		})
 		rig.run("replaces the body", func(rig *testRig) {
 			p := rig.proxy(sitehttp.Options{Middleware: before(func(_ http.ResponseWriter, r *http.Request) int {

@@ -60,6 +60,7 @@ type recorder struct {
 	http10 bool
 	call   *call // nil without middleware
 	hsts   string
+	route  *route // nil if the request has none
 
 	status  int
 	written int64
@@ -94,6 +95,9 @@ func (w *recorder) WriteHeader(status int) {
 		if w.http10 || w.draining.Load() {
 			w.Header().Set("Connection", "close")
 		}
+	}
+	if w.route != nil {
+		w.route.describeForCaches(w.Header())
 	}
 	joinVary(w.Header())
 	w.ResponseWriter.WriteHeader(status)

@@ -106,6 +106,9 @@ func (x *exchange) strictInverse() rewrite.Inverse {
 func (x *exchange) relay(res *http.Response, received framing) error {
 	h, sent := x.w.Header(), received.forClient(x.r)
 	wasRedirect := httpedit.IsRedirect(res.StatusCode) && len(res.Header["Location"]) > 0
+	if received.hasBody {
+		httpedit.PreventSniffing(res)
+	}
 	x.responseHeader(h, res)
 	if wasRedirect && len(h["Location"]) == 0 && len(res.Header["Location"]) == 0 {
 		httpedit.DescribeNoPublicURL(h)

@@ -33,6 +33,7 @@ func TestResponses(t *testing.T) {
 		{"HEAD of unknown length", request("HEAD /api/x"), response(200, chunked), message{"status": "200", "Content-Length": ""}},
 		{"no content", get(), response(204), message{"status": "204", "Content-Type": "", "Content-Length": "", "Transfer-Encoding": ""}},
 		{"type is not guessed", get(), ok("<html>"), message{"Content-Type": ""}},
+		{"nosniff without a type", get(), ok("<html>", "X-Content-Type-Options: nosniff"), message{"Content-Type": "*/*"}},
 		{"gzip", get(), ok("\x1f\x8b\x08", "Content-Encoding: gzip"), message{"Content-Encoding": "gzip", "body": "\x1f\x8b\x08"}},
 		{"headers", get(), ok("", "A: 2", "a: caf\xe9", "Date: today", "Server: s"), message{"A": "2 | caf\xe9", "Date": "today", "Server": "s"}},
 		{"header of 30 KB", get(), ok("", "A: "+kilobytes(30)), message{"A": kilobytes(30)}},

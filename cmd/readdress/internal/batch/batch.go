@@ -343,6 +343,7 @@ func (b *batch) config(q *Question, opts *engine.Options) (*engine.Config, *Erro
 	if err != nil {
 		return nil, &Error{Kind: "manifests", Message: err.Error()}
 	}
+	c.AsGateway()
 	if len(b.configs) == maxKept {
 		clear(b.configs)
 	}

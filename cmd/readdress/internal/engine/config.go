@@ -29,10 +29,13 @@ type Config struct {
 	Objects   *dialects.Objects // those of Set that were loaded; nil without manifests
 	Decisions []ingress.Decision
 	Problems  []ingress.Problem
+	// Refusals say why the gateway would refuse the manifests. They are among Problems only after AsGateway.
+	Refusals  []ingress.Problem
 	Wording   Wording // for the remedies of Problems
 	Sites     []*Site
 	siteOf    map[*site.Route]*Site
 	site      *site.Site
+	refused   *site.Site                          // site as the gateway gets it, which matters only if there are Refusals
 	written   *site.Site                          // see Written; nil without manifests
 	tables    map[*site.Site]*table               // for the parts of site
 	addresses func() map[ingress.Source][]address // nil without manifests
@@ -75,13 +78,16 @@ func Load(set *manifests.Set, opts *Options) (*Config, error) {
 	if opts.Select != nil {
 		opts.Select(objects)
 	}
-	loaded := objects.Compile(cluster, opts.dialects())
+	compiled := objects.Compile(cluster, opts.dialects())
+	loaded := indialects.Unrefused(compiled)
 	c := &Config{
 		Set:       set,
 		Objects:   objects,
 		Wording:   opts.Wording,
 		Decisions: loaded.Decisions,
 		Problems:  loaded.Problems,
+		Refusals:  compiled.Problems[len(loaded.Problems):],
+		refused:   compiled.Site,
 		site:      loaded.Site,
 		written:   indialects.WithoutStandIns(loaded),
 		rewrite:   cluster.Rewrite,
@@ -105,6 +111,13 @@ func Load(set *manifests.Set, opts *Options) (*Config, error) {
 	c.hideCopies()
 	c.Sites = slices.DeleteFunc(c.Sites, func(s *Site) bool { return s.Entry.Role == ingress.RoleOtherPort })
 	return c, nil
+}
+
+// AsGateway makes c answer as the gateway would, which is with 500 if it refuses the manifests.
+func (c *Config) AsGateway() {
+	if len(c.Refusals) > 0 {
+		c.site, c.Problems, c.Refusals = c.refused, slices.Concat(c.Problems, c.Refusals), nil
+	}
 }
 
 // DialectOf returns the dialect that has read an Ingress, or "".

@@ -35,6 +35,9 @@ const (
 // Analyze returns the unreachable routes and the open paths of c. It takes about as long
 // as loading c, so it is not part of [Run].
 func Analyze(c *engine.Config) (list []Diagnostic) {
+	if c.Served().Err() != nil { // no request reaches any route
+		return nil
+	}
 	opts := &analysis.Options{Port: -1, SamePods: samePods(c), Apart: targetPortsOf(c.Set).apart}
 	for _, p := range slices.Concat(unreachable(c, opts), openPaths(c.Reopened(), opts)) {
 		list = append(list, FromProblem(c, p))

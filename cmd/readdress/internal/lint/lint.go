@@ -95,7 +95,9 @@ func FromProblem(c *engine.Config, p ingress.Problem) Diagnostic {
 	if fault, ok := errors.AsType[*jsonread.Error](p.Err); ok && c.Entries != nil && p.Origin.Key == "" {
 		d.At = locate(p.Source, rewrite.Origin{Key: fault.Path})
 	}
-	if fault, ok := errors.AsType[*annotation.Error](p.Err); ok {
+	if lost, ok := p.Err.(*ingress.LostGuardError); ok && lost.Line > 0 {
+		d.At = manifests.Position{File: lost.File, Line: lost.Line, Column: lost.Column}
+	} else if fault, ok := errors.AsType[*annotation.Error](p.Err); ok {
 		d.Cause = annotationPrefix + string(fault.Code)
 		if p.Remedy == nil {
 			p.Detail = fault.Detail // behind it are offsets, which the positions of the other places say better

@@ -162,6 +162,7 @@ func (c *compiled) loadManifests(files []File) (err error) {
 	if c.config, err = engine.Load(set, c.options); err != nil {
 		return err
 	}
+	c.config.AsGateway()
 	engine.CheckExportTo(set)
 	warnings, err := c.loadMesh(meshes)
 	c.found = lint.Run(c.config)

@@ -2,6 +2,7 @@ package dialect
 
 import (
 	"cmp"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -32,38 +33,19 @@ var (
 
 // The controllers.
 var (
-	IngressNginx = &Controller{"ingress-nginx", controllers.Of("nginx").Prefixes, []Row[any]{
-		{Name: "allowlist-source-range", Type: AllowList, Doc: "Admits only these client networks."},
-		{Name: "whitelist-source-range", Type: AllowList, Doc: "The older name of allowlist-source-range."},
-		{Name: "denylist-source-range", Doc: "Rejects these client networks."},
-		{Name: "auth-type", Doc: "Requires basic or digest authentication."},
-		{Name: "auth-url", Doc: "Asks an external service to authorize each request."},
+	IngressNginx = &Controller{"ingress-nginx", controllers.Of("nginx").Prefixes, withAccess("nginx", []Row[any]{
 		{Name: "enable-global-auth", Type: Bool, Off: []string{"off"}, Doc: "Applies the ConfigMap's external authentication."},
-		{Name: "auth-tls-secret", Doc: "Requires a client certificate for the whole host."},
 		{Name: "auth-tls-verify-client", With: "auth-tls-secret", Off: []string{"off", "optional_no_ca"}, Exact: Only("on", "optional"),
 			Doc: "Whether a client certificate is required and verified."},
-		{Name: "auth-tls-match-cn", Doc: "Requires this name in the client certificate."},
 		{Name: "enable-modsecurity", Type: Bool, Off: []string{"off"}, Exact: WhenOff, Doc: "Runs the ModSecurity firewall."},
 		{Name: "configuration-snippet", Class: class.Snippet, Type: nginxSnippet},
 		{Name: "server-snippet", Class: class.Snippet, Type: nginxSnippet},
-	}}
-	HAProxyTech = &Controller{"the HAProxy Technologies controller", controllers.Of("haproxy").Prefixes, []Row[any]{
-		{Name: "allow-list", Type: AllowList, On: both, Doc: "Admits only these client networks."},
-		{Name: "whitelist", Type: AllowList, On: both, Doc: "The older name of allow-list."},
-		{Name: "deny-list", Aliases: []string{"blacklist"}, On: both, Doc: "Rejects these client networks."},
-		{Name: "auth-type", On: both, Doc: "Requires basic authentication."},
-		{Name: "client-ca", On: both, Doc: "Requires a client certificate."},
+	})}
+	HAProxyTech = &Controller{"the HAProxy Technologies controller", controllers.Of("haproxy").Prefixes, withAccess("haproxy", []Row[any]{
 		{Name: "cr-backend", On: both, Doc: "Applies a Backend resource, whose rules may reject requests."},
 		{Name: "backend-config-snippet", Class: class.Snippet, Type: haproxySnippet, On: both},
-	}}
-	HAProxyIngress = &Controller{"haproxy-ingress", controllers.Of("haproxy-ingress").Prefixes, []Row[any]{
-		{Name: "allowlist-source-range", Type: AllowList, On: both, Doc: "Admits only these client networks."},
-		{Name: "whitelist-source-range", Type: AllowList, On: both, Doc: "The older name of allowlist-source-range."},
-		{Name: "denylist-source-range", On: both, Doc: "Rejects these client networks."},
-		{Name: "auth-secret", On: both, Doc: "Requires basic authentication."},
-		{Name: "auth-url", On: both, Doc: "Asks an external service to authorize each request."},
-		{Name: "oauth", On: both, Doc: "Asks oauth2-proxy to authorize each request."},
-		{Name: "auth-tls-secret", On: both, Doc: "Requires a client certificate for the whole host."},
+	})}
+	HAProxyIngress = &Controller{"haproxy-ingress", controllers.Of("haproxy-ingress").Prefixes, withAccess("haproxy-ingress", []Row[any]{
 		{Name: "auth-tls-verify-client", With: "auth-tls-secret", Off: []string{"off", "optional_no_ca"}, Exact: Only("on", "optional"),
 			Doc: "Whether a client certificate is required and verified."},
 		{Name: "waf", On: both, Doc: "Runs a web application firewall."},
@@ -71,36 +53,47 @@ var (
 		{Name: "config-backend-early", Class: class.Snippet, Type: haproxySnippet, On: both},
 		{Name: "config-backend", Class: class.Snippet, Type: haproxySnippet, On: both},
 		{Name: "config-backend-late", Class: class.Snippet, Type: haproxySnippet, On: both},
-	}}
-	Traefik = &Controller{"Traefik", controllers.Of("traefik").Prefixes, []Row[any]{
+	})}
+	Traefik = &Controller{"Traefik", controllers.Of("traefik").Prefixes, withAccess("traefik", []Row[any]{
 		{Name: "router.middlewares", Type: List},
 		{Name: "service.middlewares", Type: List, On: Service},
 		{Name: "router.tls.options"},
-		{Name: "auth-type", Doc: "Traefik 1: requires basic, digest or forward authentication."},
 		{Name: "allowed-hosts", Doc: "Traefik 1: rejects requests for other hosts."},
 		{Name: "is-development", With: "allowed-hosts", Off: []string{"true"}, Doc: "Traefik 1: if true, switches allowed-hosts off."},
-		{Name: "whitelist-source-range", Aliases: []string{"traefik.frontend.whitelistSourceRange", "ip-white-list"}, Type: AllowList, Doc: "Traefik 1: admits only these client networks."},
-	}}
+	})}
 	Kong = &Controller{"Kong", controllers.Of("kong").Prefixes, []Row[any]{
 		{Name: "plugins", Type: List, On: both, Doc: "Runs plugins, any of which may reject a request."},
 	}}
 	Contour = &Controller{"Contour", controllers.Of("contour").Prefixes, nil}
 	BFE     = &Controller{"BFE", controllers.Of("bfe").Prefixes, nil}
 
-	NginxOrg = &Controller{"F5's NGINX Ingress Controller", controllers.Of("nginxorg").Prefixes, []Row[any]{
-		{Name: "basic-auth-secret", Doc: "Requires basic authentication."},
-		{Name: "nginx.com/jwt-key", Doc: "Requires a JSON Web Token."},
+	NginxOrg = &Controller{"F5's NGINX Ingress Controller", controllers.Of("nginxorg").Prefixes, withAccess("nginxorg", []Row[any]{
 		{Name: "policies", Type: List, Doc: "Applies Policy objects, any of which may reject a request."},
 		{Name: "nginx.com/policies", Type: List, Doc: "Applies Policy objects that need NGINX Plus."},
 		{Name: "location-snippets", Class: class.Snippet, Type: nginxSnippet},
 		{Name: "server-snippets", Class: class.Snippet, Type: nginxSnippet},
 		{Name: "appprotect.f5.com/app-protect-enable", Type: Bool, Exact: WhenOff, Doc: "Runs the App Protect firewall."},
 		{Name: "appprotectdos.f5.com/app-protect-dos-resource", Doc: "Runs App Protect's denial-of-service protection."},
-	}}
+	})}
 	oldNginx = &Controller{"ingress-nginx before version 0.27.0", IngressNginx.Prefixes, []Row[any]{
 		{Name: "lua-resty-waf", Off: []string{"inactive", "simulate"}},
 	}}
 )
+
+// withAccess returns the rows of a dialect's logins, certificates and address lists, followed by others.
+func withAccess(dialect string, others []Row[any]) (rows []Row[any]) {
+	for _, a := range controllers.AccessOf[dialect] {
+		row := Row[any]{Name: a.Name, Aliases: a.Aliases, Doc: a.Doc}
+		if a.IsAllowList {
+			row.Type = AllowList
+		}
+		if a.OnServices {
+			row.On = both
+		}
+		rows = append(rows, row)
+	}
+	return append(rows, others...)
+}
 
 // gceStatus are the names under the shared prefix in which GKE records the parts
 // of its load balancer.
@@ -170,6 +163,26 @@ func looksLikeGuard(key, value string) bool {
 	_, name, _ := strings.Cut(key, "/")
 	isOn := func(g guard) bool { return !g.row.isOff(strings.TrimSpace(value)) }
 	return slices.ContainsFunc(guardsByName[name], isOn) && !controllers.IsReserved(key) && !controllers.IsHarmless(key)
+}
+
+// refusal matches the directives of nginx and HAProxy that keep clients out. A snippet can hold other things for
+// which its own controller closes a path, such as a condition, but those are no reason to close it elsewhere.
+var refusal = regexp.MustCompile(`(?m)(?:^|[;{}])\s*(?:deny\s|internal\s*;|auth_(?:basic|request|jwt)\s|ssl_verify_client\s|access_by_lua|return\s+[45]|` +
+	`(?:http-request|tcp-request\s+\w+)\s+(?:deny|reject|auth|tarpit|silent-drop|return\s+status\s+[45]))`)
+
+// refusesClients reports whether a guard with this key and value plainly keeps somebody out.
+func refusesClients(key, value string) bool {
+	return slices.ContainsFunc(guards[key], func(g guard) bool {
+		switch {
+		case g.of == oldNginx: // no controller has read it for years
+			return false
+		case g.row.Class == class.Snippet:
+			return refusal.MatchString(value)
+		case g.row.Type == AllowList && controllers.AdmitsEveryone(value):
+			return false
+		}
+		return !g.row.isOff(strings.TrimSpace(value))
+	})
 }
 
 // HasGuard reports whether one of c's guards is in force among an Ingress's annotations.

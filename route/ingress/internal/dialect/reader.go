@@ -18,6 +18,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/readdress/readdress/internal/cause"
 	"github.com/readdress/readdress/internal/names"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
@@ -170,7 +171,7 @@ func (r *Reader[S]) reportKeyWithoutRow(on Scope, key string, annotations map[st
 	case on == Ingress && r.warnForeignGuard(t.Controller, on, key, annotations), isShared && slices.Contains(gceStatus, short):
 		// warnForeignGuard returns true if it has warned. The keys in gceStatus only record a status.
 	case prefix != "" || hasPrefix(key, t.Labels): // under one of the controller's own prefixes
-		r.unknownName(on, at, name)
+		r.unknownName(on, at, name, annotations)
 	case r.readsService || isCoveredGuard(on, key): // Open reports the foreign guards of Services
 	case hasPrefix(key, t.Foreign):
 		r.Warn(codeForeign, at, "this annotation belongs to another controller and is ignored: use one that begins with %s", t.Prefixes[0])
@@ -178,7 +179,8 @@ func (r *Reader[S]) reportKeyWithoutRow(on Scope, key string, annotations map[st
 	case isShared && hasRow && !t.has(short, annotations): // charts for several controllers set both
 		r.Warn(codeForeign, at, "%s does not read this prefix: write %s", t.Name, t.keys(short, nil)[0])
 	case !isShared && t.intendedKey(key) != "":
-		r.Warn(t.Codes.Unknown, at, "%s does not read this prefix: did you mean %s?", t.Name, t.intendedKey(key)).Nature = ingress.Mistake
+		p := r.Warn(t.Codes.Unknown, at, "%s does not read this prefix: did you mean %s?", t.Name, t.intendedKey(key))
+		p.Nature, p.Err = ingress.Mistake, misspelledGuard(key, t.intendedKey(key), annotations)
 	case gceForcesHTTPS(key, annotations[key]):
 		r.Warn(codeForeign, at, "this can keep http out in %s, but %s does not read it: if that is to serve the Ingress, use its own redirect to https", gce.Name, t.Name)
 	case looksLikeGuard(key, annotations[key]):
@@ -202,24 +204,38 @@ func (t *Table[S]) intendedKey(key string) string {
 	return ""
 }
 
-func (r *Reader[S]) unknownName(on Scope, at rewrite.Origin, name string) {
+func (r *Reader[S]) unknownName(on Scope, at rewrite.Origin, name string, annotations map[string]string) {
 	t, advice, nature := r.Table, replaceUnknown, r.Table.Codes.Unknown.Nature()
 	if why := t.whyUnread(name); why != "" {
 		r.warnUnknown(on, at, why)
 		return
 	}
+	var lost error
 	r.unknown++
 	if r.unknown <= maxSuggestions {
 		if t.Misnomers[name] != "" || names.Nearest(name, t.names) != "" {
 			nature = ingress.Mistake
 		}
 		advice = r.adviseName(on, name)
+		if meant := t.meantName(name, t.names); meant != "" {
+			lost = misspelledGuard(at.Key, t.keys(meant, nil)[0], annotations)
+		}
 	}
 	if hasPrefix(strings.ToLower(at.Key), t.Rejected) {
 		r.Fail(class.Guard, t.Codes.Unknown, at, "%s has no such annotation and rejects the object (%s)", t.Name, advice)
 		return
 	}
-	r.warnUnknown(on, at, t.Name+" has no such annotation: "+advice).Nature = nature
+	p := r.warnUnknown(on, at, t.Name+" has no such annotation: "+advice)
+	p.Nature, p.Err = nature, cmp.Or(lost, p.Err)
+}
+
+// misspelledGuard returns the cause of a problem with key if the key that was meant is a guard, and otherwise nil.
+// Charts often write both, and then nothing is lost.
+func misspelledGuard(key, meant string, annotations map[string]string) error {
+	if annotations[meant] != "" || !refusesClients(meant, annotations[key]) {
+		return nil
+	}
+	return &cause.UnreadGuard{Key: key, Value: annotations[key], IsMisspelled: true}
 }
 
 // warnUnknown warns of an unknown annotation. If the Namesake controller reads the annotation, the warning first

@@ -242,8 +242,11 @@ func (r *Report) warnForeignGuard(own *Controller, on Scope, key string, annotat
 		}
 	}
 	if owners != nil {
-		r.Warn(codeForeign, rewrite.Origin{Key: key}, "%s can restrict access in %s, but %s does not read it, so the path is open: "+
+		p := r.Warn(codeForeign, rewrite.Origin{Key: key}, "%s can restrict access in %s, but %s does not read it: "+
 			"use this controller's own access control, and remove the annotation", key, strings.Join(owners, " and "), own.Name)
+		if on == Ingress && refusesClients(key, annotations[key]) {
+			p.Err = &cause.UnreadGuard{Key: key, Value: annotations[key]}
+		}
 	}
 	return owners != nil
 }

@@ -35,11 +35,6 @@ func (q *Path) picksOut(p *Path) bool {
 	return !q.walker().MayBegin(beginning, p.folds) || q.walker().Spells(whole, p.folds)
 }
 
-// MayBeginWith reports whether p, a template or an expression, may match a path that begins with text.
-func (p *Path) MayBeginWith(text string) bool {
-	return p.walker().MayBegin(text[:min(len(text), maxWalk)], false)
-}
-
 func (p *Path) walker() *regex.Walker {
 	p.walk.Do(func() {
 		expr := p.Of.Path

@@ -70,6 +70,14 @@ func (p *Path) Beginning() string {
 	return p.beginning
 }
 
+// Literal is Beginning in the letter case in which it is written. An expression that ignores case has none.
+func (p *Path) Literal() string {
+	if p.Beginning(); p.folds {
+		return ""
+	}
+	return p.literal
+}
+
 // LiteralSegments returns how many whole segments all paths of p begin with.
 func LiteralSegments(p *route.Pattern) int { return (&Path{Of: p}).LiteralSegments() }
 

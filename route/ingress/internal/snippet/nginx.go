@@ -105,12 +105,6 @@ func isHost(field string) bool {
 	return strings.EqualFold(strings.TrimSpace(name), "Host")
 }
 
-var remoteUser = regexp.MustCompile(`(?i)\$(remote_user\b|\{remote_user\})`)
-
-// HasRemoteUser reports whether a value has the variable for the name with which a client has logged in.
-// A backend trusts a header that is set to it, so the client's own must not pass in its place.
-func HasRemoteUser(value string) bool { return remoteUser.MatchString(value) }
-
 var preflight = regexp.MustCompile(`^\( ?\$request_method = OPTIONS ?\)$`)
 
 // blockClass returns the most serious class inside an if. A conditional answer

@@ -15,6 +15,11 @@ func RareReadings(p string) (list []string) {
 	if hasDotSegment(p) {
 		list = appendResolved(list, Decode(p))
 	}
+	if host, ok := strings.CutPrefix(p, "//"); ok { // Node's new URL takes the x of //x/admin for a host
+		if _, rest, ok := strings.Cut(strings.TrimLeft(host, "/"), "/"); ok {
+			list = appendResolved(list, Decode("/"+rest))
+		}
+	}
 	// One server may decode the path, and the next drop its parameters, which a backslash may or may not end.
 	hasSemicolon := strings.Contains(p, ";") || strings.Contains(p, "%3B") || strings.Contains(p, "%3b")
 	if hasSemicolon {

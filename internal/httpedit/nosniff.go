@@ -1,4 +1,4 @@
-package rewritehttp
+package httpedit
 
 // Keeping net/http and middleware from guessing a type where the backend has forbidden that.
 
@@ -12,8 +12,8 @@ import (
 // header, and compressing middleware replaces an empty one with a guess.
 const unknownType = "*/*"
 
-// preventSniffing gives res that type if a guess could turn an upload into a page.
-func preventSniffing(res *http.Response) {
+// PreventSniffing gives res that type if a guess could turn an upload into a page.
+func PreventSniffing(res *http.Response) {
 	if forbidsSniffing(res.Header) && wouldBeSniffed(res) {
 		res.Header["Content-Type"] = []string{unknownType}
 	}

@@ -1,0 +1,69 @@
+package ingress
+
+// Closing the paths whose guard no rewriter has read.
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/readdress/readdress/internal/cause"
+	"github.com/readdress/readdress/internal/ingress/controllers"
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route/ingress/policy"
+)
+
+// closeUnreadGuards closes the entries of each object that has a problem with a cause.UnreadGuard. It comes after
+// the rewriters, because only their entries show whether something else guards a path, such as its Service.
+func (t *Translation) closeUnreadGuards() {
+	unread := make(map[Source][]*Problem)
+	for i := range t.Problems {
+		if _, ok := t.Problems[i].Err.(*cause.UnreadGuard); ok {
+			object := t.Problems[i].Source.Object()
+			unread[object] = append(unread[object], &t.Problems[i])
+		}
+	}
+	for i := 0; i < len(t.Entries) && len(unread) > 0; i++ {
+		e := &t.Entries[i]
+		isOpen, isGuarded := len(e.Backends) > 0 && e.Closed == "", e.Policies.Guarded()
+		for _, p := range unread[e.Source.Object()] {
+			if guard := p.Err.(*cause.UnreadGuard); isOpen && (guard.IsMisspelled || !isGuarded) {
+				e.Policies = append(slices.Clip(e.Policies), policy.Policy{Spec: &policy.Opaque{Name: guard.Key, Value: guard.Value}, Origin: guard.Key})
+				e.Close(p.Code)
+				p.markClosing()
+			}
+		}
+	}
+}
+
+func (p *Problem) markClosing() {
+	if p.Status == 0 {
+		p.Severity, p.Status, p.Nature = Error, 500, Mistake
+		p.Detail += "; the path answers 500"
+	}
+}
+
+// guardsUnreadBy returns a problem for each login, certificate and address list of a known controller that a
+// user's rewriter seems to have ignored: no entry that it has made of the Ingress is guarded or closed.
+func guardsUnreadBy(r Rewriter, given []*Ingress, made []Entry) (problems []Problem) {
+	isProtected := make(map[Source]bool)
+	for i := range made {
+		if made[i].Protection() >= ClosedForCause {
+			isProtected[made[i].Source.Object()] = true
+		}
+	}
+	for _, in := range given {
+		for _, key := range slices.Sorted(maps.Keys(in.Annotations)) {
+			if isProtected[in.Source()] || !controllers.RestrictsAccess(key, in.Annotations[key]) {
+				continue
+			}
+			problems = append(problems, Problem{
+				Severity: Warning, Code: CodeUnenforced, Source: in.Source(), Origin: rewrite.Origin{Key: key},
+				Err: &cause.UnreadGuard{Key: key, Value: in.Annotations[key]},
+				Detail: fmt.Sprintf("%s keeps clients out, but the rewriter %q has made no guard of it: give its entries a policy, "+
+					"with Handled set if your proxy checks it, or use the controller's own rewriter", key, r.Name()),
+			})
+		}
+	}
+	return problems
+}
