@@ -250,19 +250,27 @@ func TestPassthroughBehindProxyProtocol(t *testing.T) {
 	assert.Equal(t, 421, statusOf(r.getTLS(inside, "a.example", &tls.Config{ServerName: "b.example"})))
 }
 
-func TestPassthroughOverridesTheGuardsOfOtherDialects(t *testing.T) {
-	r := newDropIn(t, Config{DefaultCertificate: "shop/cert", IngressClasses: map[string]string{"nginx": "", "traefik": ""}}, "")
-	_, secret := newCertificate(t, "*.example")
-	r.put(secrets, "cert", secret)
-	pod := httptest.NewTLSServer(protocolHandler)
-	r.setEndpoint(pod)
-	r.put(ingresses, "closed", ingressSpec("traefik", "a.example", ``)+`, metadata: {annotations: {traefik.ingress.kubernetes.io/router.middlewares: login@file}}`)
-	assert.Equal(t, 500, statusOf(r.getTLS("", "a.example", new(tls.Config))))
+func TestPassthroughSkipsNoGuardOfAnotherDialect(t *testing.T) {
+	const login = `, metadata: {annotations: {traefik.ingress.kubernetes.io/router.middlewares: login@file}}`
+	for _, path := range []string{"/", "/admin"} {
+		r := newDropIn(t, Config{DefaultCertificate: "shop/cert", IngressClasses: map[string]string{"nginx": "", "traefik": ""}}, "")
+		_, secret := newCertificate(t, "*.example")
+		r.put(secrets, "cert", secret)
+		pod := httptest.NewTLSServer(protocolHandler)
+		r.setEndpoint(pod)
+		reachesPod := func() bool {
+			res, err := r.getTLS("", "a.example", new(tls.Config))
+			require.NoError(t, err)
+			return pod.Certificate().Equal(res.TLS.PeerCertificates[0])
+		}
+		other := strings.Replace(ingressSpec("traefik", "a.example", ``), "path: /", "path: "+path, 1)
+		r.put(ingresses, "passed", ingressSpec("nginx", "a.example", ``)+annotated(`ssl-passthrough: "true"`))
+		r.put(ingresses, "other", other)
+		assert.True(t, reachesPod(), path)
 
-	r.put(ingresses, "passed", ingressSpec("nginx", "a.example", ``)+annotated(`ssl-passthrough: "true"`))
-	res, err := r.getTLS("", "a.example", new(tls.Config))
-	require.NoError(t, err)
-	assert.True(t, pod.Certificate().Equal(res.TLS.PeerCertificates[0]))
+		r.put(ingresses, "other", other+login)
+		assert.False(t, reachesPod(), path)
+	}
 }
 
 func TestTrustedProxyReplacesTheDefaultOfTheConfigMap(t *testing.T) {

@@ -18,6 +18,8 @@ import (
 	"time"
 
 	"github.com/readdress/readdress/examples/controller/internal/front"
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/dialects"
 	"github.com/readdress/readdress/route/ingress/nginx"
 )
 
@@ -46,6 +48,28 @@ func (b *ingressBuild) addHost(from nginx.Host) {
 		}
 	}
 	b.hosts[h.Name], b.passthrough = h, b.passthrough || h.Passthrough != nil
+}
+
+// checkPassthrough turns passthrough off for the hosts on which another dialect protects a path, because the
+// proxy would not see the requests for that. ingress-nginx's dialect has checked its own paths.
+func (b *ingressBuild) checkPassthrough(config *dialects.Config) {
+	if !b.passthrough {
+		return
+	}
+	isOfNginx := make(map[ingress.Source]bool)
+	for _, d := range config.Decisions {
+		isOfNginx[d.Ingress] = d.Rewriter == "nginx"
+	}
+	for r := range config.Site.Routes() {
+		e := r.Entry
+		h, known := b.host(strings.ToLower(e.Pattern.Host))
+		if !known || h.Passthrough == nil || isOfNginx[e.Source.Object()] || e.Protection() < ingress.ClosedForCause {
+			continue
+		}
+		h.Passthrough = nil
+		b.errorf(e.Source.Object(), nginx.CodeAccess, "the ssl-passthrough of another Ingress would skip this guard, so TLS for %.64s ends at the proxy: "+
+			"turn passthrough off, or move the guard into the backend", h.Name)
+	}
 }
 
 // host returns the settings for a server name, and whether a rule names it.

@@ -29,7 +29,8 @@ type ingressBuild struct {
 	serves       func(*object) bool // whether it is also in one of our namespaces
 	defaultClass string
 	decisions    []ingress.Decision
-	listener     nginx.Listener // zero without -drop-in
+	ofOthers     map[ingress.Source]bool // the Ingresses of other classes, which are read only for their guards
+	listener     nginx.Listener          // zero without -drop-in
 	accessLog    bool
 
 	certificates sni.Store
@@ -44,6 +45,7 @@ type ingressBuild struct {
 // buildIngresses translates the Ingresses and HTTPProxies and starts serving them.
 func (c *controller) buildIngresses() {
 	b := &ingressBuild{view: newView(c.store), accessLog: c.AccessLog, bySecret: make(map[key]*tls.Certificate), hosts: make(map[string]*host)}
+	b.ofOthers = make(map[ingress.Source]bool)
 	objects, opts := c.selectObjects(b), c.loadOptions(b.view)
 	opts.ConfigMaps = c.readConfigMaps(b.view)
 	opts.Handled = []string{"enable-access-log", "disable-access-log"}
@@ -74,7 +76,9 @@ func (c *controller) buildIngresses() {
 	c.loadCertificates(b, objects)
 	opts.HasCertificate = b.hasCertificate
 	config := b.compile(objects, opts)
-	b.decisions = config.Decisions
+	b.problems = slices.DeleteFunc(b.problems, func(p ingress.Problem) bool { return b.ofOthers[p.Source.Object()] && p.Status == 0 })
+	b.decisions = slices.DeleteFunc(slices.Clone(config.Decisions), func(d ingress.Decision) bool { return b.ofOthers[d.Ingress] })
+	b.checkPassthrough(config)
 	if c.HostOwners {
 		b.owner = config.Owner
 	}
@@ -124,9 +128,17 @@ func (c *controller) selectObjects(b *ingressBuild) *dialects.Objects {
 	b.serves = func(o *object) bool { return b.hasClass(o) && selected(o) }
 
 	objects := new(dialects.Objects)
-	for _, o := range b.list(ingresses, b.serves) {
+	mayGuard := func(o *object) bool {
 		in := valueOf[ingress.Ingress](o)
-		if c.DisableCatchAll && in.Default != nil {
+		return in != nil && len(in.Annotations) > 0 && selected(o)
+	}
+	for _, o := range b.list(ingresses, func(o *object) bool { return b.serves(o) || mayGuard(o) }) {
+		in := valueOf[ingress.Ingress](o)
+		if !b.serves(o) {
+			b.ofOthers[o.source()] = true
+			in = new(*in)
+			in.ClassName, in.TLS = unservedClass, nil
+		} else if c.DisableCatchAll && in.Default != nil {
 			b.errorf(o.source(), codeCatchAll, "the Ingress is ignored because of -disable-catch-all: remove spec.defaultBackend")
 			in = new(*in)
 			in.ClassName = unservedClass

@@ -79,11 +79,12 @@ func TestClasses(t *testing.T) {
 	assert.Equal(t, "nginx", dialect(""))
 }
 
-func TestAGuardedIngressOfAnotherClassClosesNothing(t *testing.T) {
+func TestAGuardedIngressOfAnotherClassDoesNotFallToAServedRoute(t *testing.T) {
 	r := newRig(t, Config{})
 	r.put(ingresses, "open", ingressSpec("nginx", "*.shop.example", ``))
 	r.put(ingresses, "admin", ingressSpec("alb", "admin.shop.example", ``)+`, metadata: {annotations: {alb.ingress.kubernetes.io/auth-type: oidc}}`)
-	assert.Equal(t, 200, r.get("http://admin.shop.example/").Code)
+	assert.Equal(t, 500, r.get("http://admin.shop.example/").Code)
+	assert.Len(t, r.ingressBuild.Load().decisions, 1, "the other Ingress gets no status")
 
 	const guard = `, metadata: {annotations: {nginx.ingress.kubernetes.io/allowlist-source-range: 10.0.0.0/8}}`
 	r.put(ingresses, "remedy", ingressSpec("nginx", "admin.shop.example", ``)+guard)
