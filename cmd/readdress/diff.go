@@ -229,6 +229,9 @@ func (f *diffFlags) mention(env *environment, name string, c *engine.Config) (mi
 	if i := slices.IndexFunc(found, func(d lint.Diagnostic) bool { return d.Code == string(ingress.CodeUnresolvedPort) }); i >= 0 {
 		say(env.stderr, "%v: the number of a named port is not known, so backends may only seem to differ or agree: provide the Service", found[i].At)
 	}
+	if len(c.Refusals) > 0 {
+		say(env.stderr, "the gateway would refuse %s, because a guard may be lost, so it is compared as its own controllers would serve it", name)
+	}
 	for _, d := range lint.Dropped(c) {
 		missing = append(missing, d.Owner)
 	}

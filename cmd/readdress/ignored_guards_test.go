@@ -12,7 +12,7 @@ func TestAGuardThatItsHAProxyIgnoresIsAMistake(t *testing.T) {
 		{"haproxy", "haproxy.com/denylist-source-range: 10.0.0.0/8", "error haproxy-access", "haproxy.org/deny-list?"},
 		{"haproxy", "haproxy.org/auth-url: http://login/", "error haproxy-access", "only if it is not meant to restrict access"},
 		{"haproxy", "haproxy.org/auth-tls-secret: ca", "error haproxy-access", "client-ca only from its ConfigMap"},
-		{"haproxy", "haproxy.org/client-c: ca", "error haproxy-unknown", "client-ca only from its ConfigMap"},
+		{"haproxy", "haproxy.org/client-c: ca", "warning haproxy-unknown", "client-ca only from its ConfigMap"},
 		{"haproxy", "haproxy.org/client-ca: ca", "warning haproxy-defect", "only from its ConfigMap"},
 		{"haproxy", "haproxy.org/auth-secret: users", "warning haproxy-dead", "auth-type: basic-auth"},
 		{"haproxy", "haproxy.org/oaut: oauth2_proxy", "warning haproxy-unknown", "only if it is not meant to restrict access"},

@@ -313,10 +313,10 @@ func TestKeepController(t *testing.T) {
 		apiRoute + "    filters: [{type: URLRewite}]":                 "error gateway-filter",
 		annotated("backend-protocol: HTPS"):                           "warning nginx-backend-protocol",
 		annotated("auth-type: basci"):                                 "error nginx-access",
-		annotated("auth-ur: https://login.example/"):                  "error nginx-unknown",
+		annotated("auth-ur: https://login.example/"):                  "warning nginx-unknown",
 		expression("/api/("):                                          "error nginx-regex",
 		edited(apiIngress, "nginx", "ngnix"):                          "warning unmatched",
-		edited(apiIngress, "team: shop", "konghq.com/plugins: login"): "error foreign-dialect",
+		edited(apiIngress, "team: shop", "konghq.com/plugins: login"): "warning foreign-dialect",
 	} {
 		enterRepository(t, tree{"a.yaml": text})
 		exit, out := runInProcess("lint a.yaml")

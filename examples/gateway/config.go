@@ -124,20 +124,27 @@ func (l *loader) loadObjects(file string, set *manifests.Set) (*config, error) {
 	c.site, problems = dialects.Load(set, cluster, opts)
 	for _, p := range problems {
 		p.Detail = p.Reword(optionFlags)
-		c.report(p.Severity, "%v: %v%s", set.Locate(p.Source, p.Origin), p, caret(set, p))
+		at := set.Locate(p.Source, p.Origin)
+		if lost, ok := p.Err.(*ingress.LostGuardError); ok {
+			at = manifests.Position{File: lost.File, Line: lost.Line, Column: lost.Column}
+		}
+		c.report(p.Severity, "%v: %v%s", at, p, caret(set, p))
 	}
 	c.unfit = c.unfit || c.site.Err() != nil
 	return c, nil
 }
 
-// handledIn returns those values of -handled that name an unread policy. This program checks nothing itself,
-// so the name of any other guard would open its paths.
-func (l *loader) handledIn(set *manifests.Set) []string {
-	return slices.DeleteFunc(slices.Clone(l.handled), func(name string) bool {
-		return !slices.ContainsFunc(set.Problems, func(p manifests.Problem) bool {
-			return p.Code == manifests.CodeGuard && (p.Source.Kind == name || p.Source.Name == name)
-		})
-	})
+// handledIn returns the unread policies that -handled names. This program checks nothing itself, so it must
+// not pass on a name that could be that of any other guard.
+func (l *loader) handledIn(set *manifests.Set) (policies []string) {
+	for _, p := range set.Problems {
+		kind, name := p.Source.Kind, p.Source.Name
+		isNamed := func(given string) bool { return given == kind || given == name || given == kind+"/"+name }
+		if p.Code == manifests.CodeGuard && slices.ContainsFunc(l.handled, isNamed) {
+			policies = append(policies, kind+"/"+name)
+		}
+	}
+	return policies
 }
 
 // assumePort lets the Services that the file leaves out exist. A file often has only

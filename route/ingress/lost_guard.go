@@ -15,7 +15,7 @@ type LostGuardError struct {
 
 // Error returns the position and the cause.
 func (e *LostGuardError) Error() string {
-	text := "nothing is served, because a guard may be lost: " + e.Cause.Detail
+	text := "nothing is served, because a guard may be lost: " + e.Cause.Error()
 	if e.Line == 0 {
 		return text
 	}

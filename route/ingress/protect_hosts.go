@@ -382,8 +382,8 @@ func (p *protector) detour(h *hostRoutes, g, standIn *candidate) (_ *candidate, 
 		switch relation := g.Compare(&r.Path); {
 		case r.hasOwnPartsLike(g): // rare: the path of r has closed entries of its own for what g closes
 		case relation == overlap.Narrower, relation == overlap.Crossing, r.mayTakeRefusedPath(g):
-			// The usual case: r is / (g is Narrower) or /.*\.php (Crossing). The other two tests are rare. They
-			// hold if the paths that g should protect are not known exactly, so that no r is an exception.
+			// The usual case: r is / (g is Narrower) or /.*\.php (Crossing). The third test is rare. It
+			// holds if the paths that g should protect are not known exactly, so that no r is an exception.
 			broader = append(broader, r)
 		case p.isFalseException(r, g): // rare: r is a copy of a route that loses to g under g.home
 			accident = cmp.Or(accident, r)

@@ -119,8 +119,8 @@ func (g *candidate) outranks(r *candidate) bool {
 	}
 	switch relation := g.Compare(&r.Path); {
 	case r.mayTakeRefusedPath(g):
-		// Rare: the paths that g should protect are not known exactly, because its host has exceeded the budget
-		// or its path is malformed. Even a more specific r then loses, so this case has to come first.
+		// Rare: the paths that g should protect are not known exactly, because its host has exceeded the budget.
+		// Even a more specific r then loses, so this case has to come first.
 		return true
 	case relation == overlap.Apart, r.isExceptionTo(g), r.hasOwnPartsLike(g): // as /shop or /admin/logo
 		return false

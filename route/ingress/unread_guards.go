@@ -5,6 +5,7 @@ package ingress
 import (
 	"fmt"
 	"maps"
+	"net/netip"
 	"slices"
 
 	"github.com/readdress/readdress/internal/cause"
@@ -25,7 +26,7 @@ func (t *Translation) closeUnreadGuards() {
 	}
 	for i := 0; i < len(t.Entries) && len(unread) > 0; i++ {
 		e := &t.Entries[i]
-		isOpen, isGuarded := len(e.Backends) > 0 && e.Closed == "", e.Policies.Guarded()
+		isOpen, isGuarded := len(e.Backends) > 0 && e.Closed == "", slices.ContainsFunc(e.Policies, keepsClientsOut)
 		for _, p := range unread[e.Source.Object()] {
 			if guard := p.Err.(*cause.UnreadGuard); isOpen && (guard.IsMisspelled || !isGuarded) {
 				e.Policies = append(slices.Clip(e.Policies), policy.Policy{Spec: &policy.Opaque{Name: guard.Key, Value: guard.Value}, Origin: guard.Key})
@@ -34,6 +35,13 @@ func (t *Translation) closeUnreadGuards() {
 			}
 		}
 	}
+}
+
+// keepsClientsOut reports whether p is a guard, other than an address list with 0.0.0.0/0.
+func keepsClientsOut(p policy.Policy) bool {
+	access, isAccess := p.Spec.(*policy.Access)
+	isList := isAccess && access.Basic == nil && access.External == nil && len(access.Deny) == 0
+	return p.Required() && !(isList && slices.Contains(access.Allow, netip.MustParsePrefix("0.0.0.0/0")))
 }
 
 func (p *Problem) markClosing() {

@@ -10,11 +10,12 @@ type Access struct {
 	Name        string // without its prefix, unless it has a slash
 	Aliases     []string
 	IsAllowList bool
-	OnServices  bool // it is also read on a Service
+	Off         []string // the values that keep nobody out
+	OnServices  bool     // it is also read on a Service
 	Doc         string
 }
 
-// AccessOf has those of each dialect. Package dialect adds the other guards, such as snippets and firewalls.
+// AccessOf has those of each dialect, and of each controller in PrefixesOf. Package dialect adds the other guards, such as snippets and firewalls.
 var AccessOf = map[string][]Access{
 	"nginx": {
 		{Name: "allowlist-source-range", IsAllowList: true, Doc: "Admits only these client networks."},
@@ -49,19 +50,54 @@ var AccessOf = map[string][]Access{
 		{Name: "basic-auth-secret", Doc: "Requires basic authentication."},
 		{Name: "nginx.com/jwt-key", Doc: "Requires a JSON Web Token."},
 	},
+	"alb": {
+		{Name: "auth-type", OnServices: true, Off: []string{"none"}},
+		{Name: "inbound-cidrs", IsAllowList: true, Off: []string{"0.0.0.0/0"}}, // its default
+		{Name: "jwt-validation", OnServices: true},
+	},
+	"openshift": {
+		{Name: "ip_allowlist", Aliases: []string{"ip_whitelist"}, IsAllowList: true},
+	},
+	"apisix": {
+		{Name: "allowlist-source-range", IsAllowList: true},
+		{Name: "blocklist-source-range"},
+		{Name: "auth-type", Off: []string{"none"}},
+		{Name: "auth-uri"},
+	},
+	"higress": {
+		{Name: "whitelist-source-range", IsAllowList: true},
+		{Name: "auth-tls-secret"},
+		{Name: "auth-type"}, // before version 2
+		// Its commercial editions have these, and the second prefix.
+		{Name: "domain-whitelist-source-range", IsAllowList: true},
+		{Name: "blacklist-source-range", Aliases: []string{"denylist-source-range", "domain-blacklist-source-range"}},
+	},
+}
+
+// PrefixesOf has those of the controllers in AccessOf that have no dialect.
+var PrefixesOf = map[string][]string{
+	"alb":       {"alb.ingress.kubernetes.io/"},
+	"openshift": {"haproxy.router.openshift.io/"},
+	"apisix":    {"k8s.apisix.apache.org/"},
+	"higress":   {"higress.io/", "mse.ingress.kubernetes.io/"},
 }
 
 // RestrictsAccess reports whether an annotation of an Ingress is an Access of any controller that keeps somebody out.
 func RestrictsAccess(key, value string) bool {
-	for _, c := range All {
-		names := []string{key}
-		for _, prefix := range c.Prefixes {
+	value = strings.TrimSpace(value)
+	for controller, list := range AccessOf {
+		names, prefixes := []string{key}, PrefixesOf[controller]
+		if prefixes == nil {
+			prefixes = Of(controller).Prefixes
+		}
+		for _, prefix := range prefixes {
 			names = append(names, strings.TrimPrefix(key, prefix))
 		}
-		for _, a := range AccessOf[c.Dialect] {
+		for _, a := range list {
 			isKey := func(name string) bool { return a.Name == name || slices.Contains(a.Aliases, name) }
-			if strings.Contains(key, "/") && slices.ContainsFunc(names, isKey) {
-				return strings.TrimSpace(value) != "" && !(a.IsAllowList && AdmitsEveryone(value))
+			isOn := value != "" && !slices.Contains(a.Off, value) && !(a.IsAllowList && AdmitsEveryone(value))
+			if isOn && strings.Contains(key, "/") && slices.ContainsFunc(names, isKey) {
+				return true
 			}
 		}
 	}

@@ -125,6 +125,8 @@ func TestARewriterOfIngressesWithoutAClassOpensNoLogin(t *testing.T) {
 		{"ingress.kubernetes.io/auth-url": "http://login.example/check"},
 		{"nginx.org/basic-auth-secret": "users"},
 		{"nginx.com/jwt-key": "key"},
+		{"alb.ingress.kubernetes.io/auth-type": "oidc"},
+		{"haproxy.router.openshift.io/ip_whitelist": "192.0.2.0/24"},
 	} {
 		assert.Equal(t, http.StatusInternalServerError, status(0, login), login)
 	}

@@ -40,9 +40,9 @@ func (f field) headers(policy string, p *HeadersPolicy, s *Service) (ops []ingre
 		case seen[name]:
 			item.fail(c, CodeUnsupported, "header %.64s is set twice: remove this one", h.Name)
 		case !static:
-			item.fail(c, CodeDynamic, "%.64q has an Envoy variable, so header %.64s cannot be set: write a literal value", h.Value, h.Name)
+			unset := item.fail(c, CodeDynamic, "%.64q has an Envoy variable, so header %.64s cannot be set: write a literal value", h.Value, h.Name)
 			if policy == requestHeaders {
-				ops = append(ops, dialect.Withheld(h.Name, h.Value)...)
+				ops = append(ops, dialect.Replacement{Name: h.Name, Value: h.Value}.Withhold(unset)...)
 			}
 		case c == class.Rewrite:
 			if _, err := hostname.Parse(value); err != nil {

@@ -161,7 +161,7 @@ func (w *walk) include(f field, in *Include, inherited match, depth int) (*objec
 	case !f.mayInclude(name):
 		cause = "no ReferenceGrant in its namespace allows that"
 	case child == nil:
-		cause = "it does not exist"
+		cause = "it does not exist: add it, or correct or remove the include"
 	case child.foreign:
 		cause, child.included = fmt.Sprintf("it has the class %.64q", child.Class()), true
 	case child.VirtualHost != nil:

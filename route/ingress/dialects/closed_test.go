@@ -156,7 +156,10 @@ func TestARejectedGatewayWithoutAGuardLeavesItsRoutesServed(t *testing.T) {
 	const rejected = `{apiVersion: gateway.networking.k8s.io/v1, kind: Gateway, metadata: {name: edge}, spec: {listeners: 1, %s}}`
 	route := strings.Replace(openRoute, "hostnames:", "parentRefs: [{name: edge}], hostnames:", 1)
 	assert.Equal(t, "app", answersOf(t, []string{fmt.Sprintf(rejected, "infrastructure: {labels: {frontend: 'yes'}}"), route}, "/"))
-	assert.Equal(t, "404", answersOf(t, []string{fmt.Sprintf(rejected, "tls: {frontend: {}}"), route}, "/"))
+	for _, guard := range []string{"tls: {frontend: {}}", "a: [{type: ExternalAuth}]", "a: {gateway.istio.io/tls-terminate-mode: MUTUAL}"} {
+		s, _ := dialects.Load(read(t, fmt.Sprintf(rejected, guard), route), nil, nil)
+		assert.Error(t, s.Err(), guard)
+	}
 }
 
 func TestARejectedBackendTLSPolicyClosesItsServices(t *testing.T) {
@@ -203,6 +206,8 @@ func TestIstiosMutualTLSClosesItsListenerUnlessItIsEnforced(t *testing.T) {
 	}{
 		{"MUTUAL", "", "", true},
 		{"ISTIO_MUTUAL", "", "", true},
+		{"mutual", "", "", true},
+		{"SIMPLE", "", "", false},
 		{"MUTUAL", "", frontend, true},
 		{"MUTUAL", "frontend: {perPort: [{port: 8443, tls: {" + ca + "}}}]}", frontend, true},
 		{"MUTUAL", "frontend: {default: {" + ca + ", mode: AllowInsecureFallback}}}", frontend, true},

@@ -55,8 +55,6 @@ type Objects struct {
 	inManifests   []*ingress.Ingress // all of them, even if the caller removes some
 	implied       []string           // the dialects that objects other than Ingresses point to
 	problems      []ingress.Problem
-
-	lacksGuardedGateway bool // a Gateway with a guard was rejected, so no listeners may be inferred
 }
 
 // A Config is what objects compile to. None of its Sites is nil.
@@ -140,13 +138,14 @@ func (o *Objects) Compile(c *ingress.Cluster, opts *Options) *Config {
 	config.Site = site.Join(append(parts, l.compileStandIns()...)...)
 	config.Problems = slices.Concat(ingresses.Problems, ingressProblems, attached.Problems, routeProblems, proxies.Problems, proxyProblems)
 	if o.files != nil {
-		config.refuse(inmanifests.LostGuards(o.files, config.Problems, l.opts.Handled))
+		config.refuse(inmanifests.LostGuards(o.files, config.Problems, l.opts.Handled), l.unserved)
 	}
 	return config
 }
 
-// refuse reports the lost guards, and refuses all Sites of c if there is one.
-func (c *Config) refuse(lost []*ingress.LostGuardError) {
+// refuse reports the lost guards, and refuses all Sites of c if there is one. The unserved paths
+// get routes, so that a Site which is joined with that of c does not get their requests.
+func (c *Config) refuse(lost []*ingress.LostGuardError, unserved []ingress.Entry) {
 	if len(lost) == 0 {
 		return
 	}
@@ -155,6 +154,8 @@ func (c *Config) refuse(lost []*ingress.LostGuardError) {
 	for _, e := range lost {
 		c.Problems = append(c.Problems, advice.Refusal(e))
 	}
+	closed, _ := site.New(unserved, nil) // c has their problems
+	c.Site = site.Join(c.Site, closed)
 	sites := []**site.Site{&c.Site, &c.Ingresses, &c.HTTPProxies}
 	for i := range c.Gateways {
 		g := &c.Gateways[i]

@@ -20,7 +20,7 @@ type Options struct {
 	Mode ingress.Mode
 	// Handled lists the annotations, fields and kinds of middleware, such as
 	// "auth-url", that the caller implements itself. They close no path. It also lists
-	// the kinds or names of unread policies, such as "SecurityPolicy", that something else enforces.
+	// unread policies that something else enforces, such as "SecurityPolicy" or "SecurityPolicy/staff".
 	Handled []string
 	// ConfigMaps holds the controllers' ConfigMaps under the keys "nginx",
 	// "nginxorg", "haproxy" and "haproxy-ingress", as manifests.Set.ConfigMaps

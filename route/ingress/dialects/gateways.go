@@ -47,7 +47,7 @@ func (l *loader) gatewayCluster() *ingress.Cluster {
 
 func (l *loader) gatewayOptions() *gateway.Options {
 	opts := Gateway(&l.opts)
-	opts.InferListeners = !l.opts.RequireGateways && !l.lacksGuardedGateway
+	opts.InferListeners = !l.opts.RequireGateways
 	opts.BackendTLSPolicies = l.BackendTLSPolicies
 	return opts
 }

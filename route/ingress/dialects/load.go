@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/readdress/readdress/route/ingress"
-	"github.com/readdress/readdress/route/ingress/internal/dialect"
 	"github.com/readdress/readdress/route/ingress/manifests"
 	"github.com/readdress/readdress/route/ingress/site"
 )
@@ -26,7 +25,6 @@ func ObjectsOf(set *manifests.Set, opts *Options) *Objects {
 	o.configMaps, o.problems = set.ConfigMaps(cmp.Or(opts, &Options{}).ConfigMapNames)
 	o.releases = o.findReleases(set)
 	o.implied = impliedBy(set, o.configMaps)
-	o.lacksGuardedGateway = slices.ContainsFunc(set.Problems, func(p manifests.Problem) bool { return p.Err == dialect.ErrGuardedGateway })
 	return o
 }
 

@@ -35,7 +35,13 @@ func besideAnOpenHost(t *testing.T, text string, opts *dialects.Options) (*site.
 }
 
 func TestFilesAreRefusedOnlyIfTheyMayHaveLostAGuard(t *testing.T) {
-	const toApp = "services: [{name: app, port: 80}]"
+	const (
+		toApp     = "services: [{name: app, port: 80}]"
+		configMap = "{apiVersion: v1, kind: %s, metadata: {name: ingress-nginx-controller}, data: {%s: 10.0.0.0/8}}"
+		ofGKE     = "{apiVersion: networking.gke.io/v1, kind: GCPBackendPolicy, metadata: {name: a}, spec: {targetRef: {name: app}, default: {%s}}}"
+	)
+	listenerSet := "{apiVersion: gateway.networking.k8s.io/v1, kind: ListenerSet, metadata: {name: more}, spec: {listeners: [{name: a, protocol: HTTPS, %s}]}}\n---\n" +
+		strings.Replace(openRoute, "hostnames:", "parentRefs: [{kind: ListenerSet, name: more}], hostnames:", 1)
 	ingressWith := func(annotations string, edits ...string) string {
 		return strings.NewReplacer(edits...).Replace(ingressText("admin", "nginx", "/admin", "app", annotations))
 	}
@@ -62,9 +68,24 @@ func TestFilesAreRefusedOnlyIfTheyMayHaveLostAGuard(t *testing.T) {
 		proxyText("routes: [{" + toApp + "}], includes: [{name: b}]"):            true,
 		proxyText("includes: [{name: b, conditions: [{prefix: /admin}]}]"):       false,
 
+		proxyText("routes: [{conditions: [{prefix: /a}], " + toApp + "}, {ipAllowPolicy: []}]"): true,
+		proxyText("routes: [{authPolicy: {}, conditions: [{prefix: /a}]}]"):                     false,
+
+		fmt.Sprintf(listenerSet, "tls: {option: {}}"):                 true,
+		fmt.Sprintf(listenerSet, "tls: {options: {}}"):                false,
+		fmt.Sprintf(configMap, "ConfigMa", "whitelist-source-range"):  true,
+		fmt.Sprintf(configMap, "ConfigMap", "whitelist-source-rang"):  true,
+		fmt.Sprintf(configMap, "ConfigMap", "whitelist-source-range"): false,
+		fmt.Sprintf(configMap, "ConfigMap", "proxy-real-ip-cid"):      false,
+
 		jwtPolicy: true,
-		strings.Replace(jwtPolicy, "jwt", "cors", 1):      false,
-		ingressWith(onlyOffice) + ingressWith(onlyOffice): false,
+		strings.Replace(jwtPolicy, "targetRefs", "targetsRef", 1):        true,
+		strings.Replace(jwtPolicy, "spec", "spce", 1):                    true,
+		strings.Replace(jwtPolicy, "SecurityPolicy", "SecurityPolcy", 1): true,
+		fmt.Sprintf(ofGKE, "iap: {enabled: true}"):                       true,
+		fmt.Sprintf(ofGKE, "timeoutSec: 40"):                             false,
+		strings.Replace(jwtPolicy, "jwt", "cors", 1):                     false,
+		ingressWith(onlyOffice) + ingressWith(onlyOffice):                false,
 		strings.Replace(routeWithRules("", ruleToApp("", useFilter)), "hostnames:", "parentRefs: [{name: typo}], hostnames:", 1): false,
 	} {
 		s, problems := besideAnOpenHost(t, text, nil)
@@ -83,10 +104,12 @@ func TestARefusalNamesItsPositionAndCause(t *testing.T) {
 }
 
 func TestAnUnreadPolicyCanBeListedAsHandled(t *testing.T) {
-	for handled, want := range map[string]string{"SecurityPolicy": "news", "staff": "news", "other": "500"} {
+	for handled, want := range map[string]string{"SecurityPolicy": "news", "staff": "news", "SecurityPolicy/staff": "news", "other": "500"} {
 		s, _ := besideAnOpenHost(t, jwtPolicy, &dialects.Options{Handled: []string{handled}})
 		assert.Equal(t, want, outcomeOf(t, s, "http://news.example/"), handled)
 	}
+	s, _ := besideAnOpenHost(t, strings.Replace(jwtPolicy, "staff", "oauth", 1), &dialects.Options{Handled: []string{"oauth"}})
+	assert.Error(t, s.Err(), "that name stands for an annotation")
 }
 
 func TestObjectsThatAProgramFillsInAreNeverRefused(t *testing.T) {
@@ -96,13 +119,41 @@ func TestObjectsThatAProgramFillsInAreNeverRefused(t *testing.T) {
 }
 
 func TestARefusedSiteStopsNoOtherTenant(t *testing.T) {
-	refused, _ := loadText(t, ingressText("web", "nginx", "/", "web", "")+"---\n"+jwtPolicy, nil)
+	web := ingressText("web", "nginx", "/", "web", "")
+	refused, _ := loadText(t, web+strings.Replace(ingressText("all", "nginx", "/", "web", onlyOffice), "host:", "hots:", 1), nil)
 	sound, _ := besideAnOpenHost(t, "", nil)
 	for _, s := range []*site.Site{site.Join(refused, sound), site.Join(sound, refused)} {
 		assert.NoError(t, s.Err())
 		assert.Equal(t, "news", outcomeOf(t, s, "http://news.example/"))
 		assert.Equal(t, "500", outcomeOf(t, s, "http://shop.example/"))
+		assert.Equal(t, "500", outcomeOf(t, s, "http://other.example/"))
 	}
+}
+
+func TestJoiningOpensNoPathOfARefusedSite(t *testing.T) {
+	sound, _ := loadText(t, strings.Replace(ingressText("web", "nginx", "/", "web", ""), "shop.example", "'*.example'", 1), nil)
+	for _, text := range []string{
+		ingressText("admin", "nginx", "/admin", "web", onlyOffice) + "---\n" + jwtPolicy,
+		ingressText("admin", "nginx", "/admin", "web", onlyOffice+", @ssl-redirect: false"),
+	} {
+		refused, _ := loadText(t, text, &dialects.Options{Enforce: admitAll})
+		for _, s := range []*site.Site{site.Join(refused, sound), site.Join(sound, refused)} {
+			assert.Equal(t, "500", outcomeOf(t, s, "http://shop.example/admin"), text)
+			assert.Equal(t, "web", outcomeOf(t, s, "http://news.example/admin"), text)
+		}
+	}
+}
+
+func TestTheGuardsOfOneTenantAddNoSpellingsForAnother(t *testing.T) {
+	victim := ingressText("shop", "nginx", "/shop(/|$)(.*)", "web", onlyOffice+", @rewrite-target: /$2")
+	stranger := strings.NewReplacer("shop.example", "other.example", "name: c,", "name: c, namespace: other,").Replace(ingressText("c", "nginx", "/Shop/c", "web", onlyOffice))
+	s, _ := loadText(t, victim+stranger, &dialects.Options{Enforce: admitAll})
+	assert.Equal(t, "web", outcomeOf(t, s, "http://shop.example/shop/cart"))
+}
+
+func TestARoutesOwnGuardDoesNotRefuseItsEscapedSlashes(t *testing.T) {
+	s, _ := loadText(t, ingressText("p", "nginx", "/p/([^/]+)$", "web", onlyOffice+", @rewrite-target: /$1"), &dialects.Options{Enforce: admitAll})
+	assert.Equal(t, "web", outcomeOf(t, s, "http://shop.example/p/team%2Fapp"))
 }
 
 func TestSwapKeepsThePreviousSiteInPlaceOfARefusedOne(t *testing.T) {
@@ -123,10 +174,11 @@ func TestSwapKeepsThePreviousSiteInPlaceOfARefusedOne(t *testing.T) {
 func TestAGuardThatNobodyReadsClosesItsPath(t *testing.T) {
 	const foreign, misspelled = "haproxy.org/allow-list: 10.0.0.0/8", "@auth-ur: 'http://login/'"
 	for annotations, want := range map[string]string{
-		foreign:                        "500",
-		foreign + ", " + onlyOffice:    "web",
-		misspelled:                     "500",
-		misspelled + ", " + onlyOffice: "500",
+		foreign:                     "500",
+		foreign + ", " + onlyOffice: "web",
+		misspelled:                  "500",
+		foreign + ", @allowlist-source-range: 0.0.0.0/0": "500",
+		misspelled + ", " + onlyOffice:                   "500",
 
 		"haproxy.org/allow-list: 0.0.0.0/0":                       "web",
 		"haproxy.org/backend-config-snippet: 'http-request deny'": "500",
@@ -179,5 +231,63 @@ func TestThePathOfAStickyCookie(t *testing.T) {
 			require.NotNil(t, r.Entry.Affinity, path)
 			assert.Equal(t, want, r.Entry.Affinity.Path, path)
 		}
+	}
+}
+
+func TestAnOptionalCertificateClosesNoOtherIngress(t *testing.T) {
+	optional := ingressText("web", "nginx", "/", "web", "@auth-tls-secret: default/ca, @auth-tls-verify-client: optional")
+	s, _ := loadText(t, optional+ingressText("api", "nginx", "/api", "api", ""), nil)
+	assert.Equal(t, "api", outcomeOf(t, s, "https://shop.example/api"))
+}
+
+func TestWhichHeadersAnUnsupportedDirectiveWithholds(t *testing.T) {
+	const (
+		login   = "@auth-url: 'http://login/', @auth-response-headers: 'X-Email, X-User', "
+		setUser = "proxy_set_header X-User $other;"
+		global  = "---\n{apiVersion: v1, kind: ConfigMap, metadata: {name: ingress-nginx-controller}, data: {location-snippet: '" + setUser + "'}}"
+	)
+	nginx := func(snippet string) string { return "@configuration-snippet: '" + snippet + "'" }
+	haproxy := func(rule string) string { return "haproxy.org/backend-config-snippet: 'http-request " + rule + "'" }
+	for _, c := range []struct{ class, annotations, more, want string }{
+		{"nginx", nginx(setUser), "", "X-User"},
+		{"nginx", login + nginx(setUser), "", ""},
+		{"nginx", "", global, "X-User"},
+		{"nginx", login, global, ""},
+		{"nginx", nginx("proxy_set_header X-Forwarded-User $remote_user;"), "", "X-Forwarded-User"},
+		{"nginx", nginx("proxy_set_header X-Forwarded-For $other;"), "", ""},
+		{"nginx", nginx("proxy_set_header Content-Type $other;"), "", ""},
+		{"nginx", nginx("set $to $http_destination; proxy_set_header Destination $to;"), "", ""},
+		{"nginx", nginx(`more_set_input_headers -r "X-User: $other";`), "", "X-User"},
+		{"nginx", nginx(`if ($other) { more_set_input_headers "X-User: a" "Authorization: b"; }`), "", "X-User"},
+		{"haproxy", haproxy("del-header X-User if { req.hdr(X-User) -m found }"), "", "X-User"},
+		{"haproxy", haproxy("del-header Authorization if { path_beg /public }"), "", ""},
+		{"haproxy", haproxy("set-header CN %[ssl_c_s_dn(cn)]"), "", "CN"},
+		{"haproxy", haproxy("set-header X-User %[req.hdr(X-User,1)]"), "", ""},
+	} {
+		for _, opts := range []*dialects.Options{{Enforce: admitAll}, {Handled: []string{"auth-url"}}} {
+			s, problems := loadText(t, ingressText("web", c.class, "/", "web", c.annotations)+c.more, opts)
+			var removed []string
+			for r := range s.Routes() {
+				for _, h := range r.Entry.RequestHeaders {
+					if h.Op == ingress.RemoveHeader {
+						removed = append(removed, h.Name)
+					}
+				}
+			}
+			assert.Equal(t, c.want, strings.Join(removed, " "), c)
+			if c.want != "" {
+				assert.Contains(t, fmt.Sprint(problems), "the client's own "+c.want+" is removed")
+			}
+		}
+	}
+}
+
+func TestAnIngressOfAnotherControllerClaimsNoHost(t *testing.T) {
+	older := strings.Replace(ingressText("old", "other", "/", "old", ""), "name: old,", "name: old, namespace: a,", 1)
+	set := read(t, older+ingressText("web", "nginx", "/", "web", ""))
+	for mapped, want := range map[string]string{"": "web", "other": "404"} {
+		cluster := &ingress.Cluster{Known: []string{"other"}, Classes: map[string]string{"other": mapped}}
+		s, _ := dialects.Load(set, cluster, &dialects.Options{HostOwners: true})
+		assert.Equal(t, want, outcomeOf(t, s, "http://shop.example/"), mapped)
 	}
 }

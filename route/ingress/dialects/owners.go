@@ -124,7 +124,7 @@ func (l *loader) settleOwners(all map[ingress.Source]*ingress.Ingress, parts map
 		hosts   []string
 	}
 	var claimants []claimant
-	isUnserved := make(map[ingress.Source]bool)
+	isOfAnother := make(map[ingress.Source]bool)
 	entries := make(map[ingress.Source][]*ingress.Entry)
 	for _, p := range parts {
 		for i := range p.Entries {
@@ -134,13 +134,12 @@ func (l *loader) settleOwners(all map[ingress.Source]*ingress.Ingress, parts map
 	}
 	for _, p := range parts {
 		for _, d := range p.Decisions {
-			if d.Rewriter == "" && d.Known { // an unknown class may be a mistake
-				isUnserved[d.Ingress] = true
-			}
+			// A class that is unknown, or is mapped to no rewriter, may be a mistake.
+			isOfAnother[d.Ingress] = d.Rewriter == "" && d.Known && !dialect.IsMapped(all[d.Ingress], &l.cluster)
 		}
 	}
 	for source, in := range all {
-		if isUnserved[source] { // it belongs to another controller
+		if isOfAnother[source] { // it belongs to another controller
 			continue
 		}
 		// The host of a rule is claimed even if the rule has produced no route. Otherwise a mistake

@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/readdress/readdress/internal/jsonread"
 	"github.com/readdress/readdress/route/ingress"
@@ -57,11 +58,11 @@ const istioTerminateMode = "gateway.istio.io/tls-terminate-mode"
 
 // readIstioMode closes the listener at if mode, the value of that option, requires client certificates.
 func readIstioMode(at field, mode string, handled []string) {
-	isMutual := mode == "MUTUAL" || mode == "ISTIO_MUTUAL"
+	isMutual := !slices.Contains([]string{"", "SIMPLE", "OPTIONAL_MUTUAL"}, strings.ToUpper(mode)) // or it may be a misspelling of that
 	if isMutual && !at.Closed() && !slices.Contains(handled, istioTerminateMode) {
 		origin := at.in(".tls.options").origin()
 		at.Record(origin, istioTerminateMode, mode, false)
-		at.Fail(class.Guard, CodeGuard, origin, "with %s Istio requires client certificates, which are not checked here: %v", mode, dialect.Handle(istioTerminateMode))
+		at.Fail(class.Guard, CodeGuard, origin, "with %.32q Istio may require client certificates, which are not checked here: %v", mode, dialect.Handle(istioTerminateMode))
 	}
 }
 

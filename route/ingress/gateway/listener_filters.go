@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/readdress/readdress/internal/jsonread"
 	"github.com/readdress/readdress/route/ingress"
@@ -126,6 +127,8 @@ func (a *attacher) readListenerSet(ref ingress.ObjectRef) (list []filteredListen
 	listeners := lookup[struct{ Spec jsonread.Value }](a.c, ref).Spec.Get("listeners").Items()
 	for i, l := range bounded(at, listeners, maxListeners) {
 		own := at.item(i).part()
+		own.unread(keysBeside(l, "name hostname port protocol tls allowedRoutes filters"))
+		own.in(".tls").unread(keysBeside(l.Get("tls"), "mode certificateRefs options"))
 		listenerFilters{a.opts.Handled, a.c}.read(own.in(".filters"), jsonread.Value{Raw: dialect.CanonicalJSON(l.Get("filters"))})
 		gatewayMayCheck := slices.Contains(a.opts.Handled, "spec."+clientTLS) // the certificates, for all of its sets
 		if l.Get("protocol").Text() == "HTTPS" && !gatewayMayCheck {
@@ -134,4 +137,14 @@ func (a *attacher) readListenerSet(ref ingress.ObjectRef) (list []filteredListen
 		list = append(list, filteredListener{l.Get("name").Text(), own.Report})
 	}
 	return list
+}
+
+// keysBeside returns the keys of an object that are not among the known ones.
+func keysBeside(object jsonread.Value, known string) (unknown []string) {
+	for _, m := range object.Members() {
+		if !slices.Contains(strings.Fields(known), m.Name) {
+			unknown = append(unknown, m.Name)
+		}
+	}
+	return unknown
 }

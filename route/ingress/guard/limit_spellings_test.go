@@ -204,7 +204,7 @@ func TestASegmentThatIsReadAsAHost(t *testing.T) {
 func TestAnotherLetterCase(t *testing.T) {
 	const entries = `[{upstream: "x:1"}, {path: /login, upstream: "x:1", policies: [%[1]s]}, {path: /Staff/HR, upstream: "x:1", policies: [%[1]s]},
 		{path: /docs, upstream: "x:1", policies: [%[1]s]}, {path: /Docs, upstream: "x:1"}, {path: /blog, upstream: "y:1", policies: [%[1]s]}]`
-	for _, target := range []string{"/LOGIN", "/Login/x", "/%4Cogin", "//LOGIN", "/LOGIN;x", "/LOGIN%2Fx", "//x/LOGIN", "/staff/hr", "/DOCS"} {
+	for _, target := range []string{"/LOGIN", "/Login/x", "/%4Cogin", "//LOGIN", "/LOGIN;x", "/LOGIN%2Fx", "//x/LOGIN", "//x/login;a", "/staff/hr", "/DOCS"} {
 		assert.Equal(t, []int{400}, serveFile(t, fmt.Sprintf(entries, onlyOffice)).statuses(target), target)
 		assert.Equal(t, []int{200, 429}, serveFile(t, fmt.Sprintf(entries, perHour(1))).statuses(target, target), target)
 	}

@@ -75,9 +75,9 @@ func (r *reader) headerLines(v dialect.Value) (ops []ingress.HeaderOp) {
 			value = field{text[1 : n-1], dialect.Advance(value.at, 1)}
 		}
 		if op, bad := headerOp(ingress.SetHeader, field{line[:end], at}, value); bad != nil {
-			r.Error(bad.code, bad.at, "%v; the header is not set", bad.err)
+			p := r.Error(bad.code, bad.at, "%v; the header is not set", bad.err)
 			if !strings.HasPrefix(v.Name, "response") {
-				ops = append(ops, dialect.Withheld(line[:end], text)...)
+				ops = append(ops, dialect.Replacement{Name: line[:end], Value: text}.Withhold(p)...)
 			}
 		} else {
 			ops = append(ops, op)
@@ -89,9 +89,9 @@ func (r *reader) headerLines(v dialect.Value) (ops []ingress.HeaderOp) {
 // snippet returns h with the plain header rules of a snippet added. Every other
 // directive gets the outcome of its class.
 func (r *reader) snippet(h headerRules, v dialect.Value) headerRules {
-	fail := func(c class.Class, offset int, what string) {
-		r.Fail(c, CodeSnippet, dialect.Advance(v.Origin(), offset), "%s: %v", what, dialect.Handle(v.Name))
+	fail := func(c class.Class, offset int, what string) *ingress.Problem {
 		r.guarded = r.guarded || c.Outcome() == class.Closed
+		return r.Fail(c, CodeSnippet, dialect.Advance(v.Origin(), offset), "%s: %v", what, dialect.Handle(v.Name))
 	}
 	rejections := snippet.HAProxyRejections(v.Raw)
 	r.rejections = r.rejections.With(rejections)
@@ -113,9 +113,9 @@ func (r *reader) snippet(h headerRules, v dialect.Value) headerRules {
 			p := r.Error(CodeSnippet, at, "%q is unsupported (%s), so the requests that it can match answer 500: %v", d, c.Effect(), dialect.Handle(v.Name))
 			p.Status = 500
 		case !plain, c == class.Rewrite && op.Op != ingress.SetHeader:
-			fail(c, d.Offset, fmt.Sprintf("%q is unsupported (%s)", d, c.Effect()))
-			if replacesRequestHeader(d) && len(h.request)+len(h.response) < maxItems {
-				h.request = append(slices.Clip(h.request), dialect.Withheld(d.Args[1], strings.Join(d.Args[2:], " "))...)
+			p := fail(c, d.Offset, fmt.Sprintf("%q is unsupported (%s)", d, c.Effect()))
+			if len(h.request)+len(h.response) < maxItems {
+				h.request = append(slices.Clip(h.request), replacementOf(d).Withhold(p)...)
 			}
 		case len(h.request)+len(h.response) == maxItems:
 			fail(c, d.Offset, fmt.Sprintf("only %d header rules are supported", maxItems))
@@ -128,8 +128,15 @@ func (r *reader) snippet(h headerRules, v dialect.Value) headerRules {
 	return h
 }
 
-func replacesRequestHeader(d snippet.Directive) bool {
-	return d.Name == "http-request" && len(d.Args) > 1 && (d.Args[0] == "set-header" || d.Args[0] == "del-header")
+// replacementOf returns the header of the request that d would set or delete. It has no name if there is none.
+func replacementOf(d snippet.Directive) dialect.Replacement {
+	switch {
+	case d.Name == "http-request" && len(d.Args) >= 3 && d.Args[0] == "set-header":
+		return dialect.Replacement{Name: d.Args[1], Value: d.Args[2], IsConditional: len(d.Args) > 3}
+	case d.Name == "http-request" && len(d.Args) >= 2 && d.Args[0] == "del-header":
+		return dialect.Replacement{Name: d.Args[1], IsConditional: len(d.Args) > 2}
+	}
+	return dialect.Replacement{}
 }
 
 var headerActions = map[string]ingress.HeaderAction{"set-header": ingress.SetHeader, "add-header": ingress.AddHeader}

@@ -5,6 +5,7 @@ package manifests
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"regexp"
 	"slices"
@@ -13,6 +14,7 @@ import (
 
 	"github.com/readdress/readdress/internal/cause"
 	"github.com/readdress/readdress/internal/document"
+	"github.com/readdress/readdress/internal/ingress/controllers"
 	"github.com/readdress/readdress/internal/inspect"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/contour"
@@ -28,27 +30,27 @@ func init() { inspect.Register(inspector{}) }
 func (inspector) LostGuards(s *Set, ofTranslation []ingress.Problem, handled []string) (lost []*ingress.LostGuardError) {
 	isReported := make(map[ingress.Source]bool)
 	add := func(p Problem) {
-		isFinal := s.Attribute(p).Code == p.Code // otherwise rendering may mend it
+		isFinal := s.Attribute(p).Code == p.Code // a Survey blames unrendered files for what rendering would mend
 		if object := p.Source.Object(); isFinal && !isReported[object] {
 			isReported[object] = true
 			lost = append(lost, &ingress.LostGuardError{File: p.Position.File, Line: p.Position.Line, Column: p.Position.Column, Cause: p.Problem})
 		}
 	}
 	for _, p := range s.losingGuards {
-		if p.Code != CodeGuard || !slices.Contains(handled, p.Source.Kind) && !slices.Contains(handled, p.Source.Name) {
+		if p.Code != CodeGuard || !isHandled(p.Source, handled) {
 			add(p)
 		}
 	}
 	mentionsGuard := make(map[*Object]bool)
 	for _, p := range ofTranslation {
-		o := s.Find(ingress.ObjectRef{Kind: p.Source.Kind, Namespace: p.Source.Namespace, Name: p.Source.Name})
+		o, _, _, _ := s.resolve(p.Source.Object(), "")
 		if o == nil || p.Severity == ingress.Note {
 			continue
 		}
 		if _, isKnown := mentionsGuard[o]; !isKnown && missesRequests(p) {
 			mentionsGuard[o] = o.mentionsGuard()
 		}
-		if mayHideAnyGuard(p) || missesRequests(p) && mentionsGuard[o] {
+		if mayHideAnyGuard(p) || missesRequests(p) && mentionsGuard[o] || o.hasStrayGuard(p) {
 			locate := s.Locate
 			if errors.Is(p.Err, cause.ErrUnknownKey) {
 				locate = s.LocateKey
@@ -57,6 +59,13 @@ func (inspector) LostGuards(s *Set, ofTranslation []ingress.Problem, handled []s
 		}
 	}
 	return lost
+}
+
+// isHandled reports whether a list has the kind of a policy, its name, or both, as in SecurityPolicy/staff.
+// A name such as oauth does not count alone, because there it stands for the annotation of that name.
+func isHandled(policy ingress.Source, handled []string) bool {
+	hasName := slices.Contains(handled, policy.Name) && !dialect.IsNameOfGuard(policy.Name)
+	return hasName || slices.Contains(handled, policy.Kind) || slices.Contains(handled, policy.Kind+"/"+policy.Name)
 }
 
 // mayHideAnyGuard reports whether p is about an unknown field of a route or a Gateway, which may be a misspelled
@@ -69,7 +78,7 @@ func mayHideAnyGuard(p ingress.Problem) bool {
 // missesRequests reports whether p is about a host or a match that is invalid or is not read.
 func missesRequests(p ingress.Problem) bool {
 	switch p.Code {
-	case gateway.CodeHostname, gateway.CodeMatch, contour.CodeHost, contour.CodeCondition, contour.CodeRoute:
+	case gateway.CodeHostname, gateway.CodeMatch, contour.CodeHost, contour.CodeCondition:
 		return p.Severity == ingress.Error
 	case gateway.CodeLimit:
 		return p.Remedy == nil // that of the route budget names an option
@@ -77,6 +86,13 @@ func missesRequests(p ingress.Problem) bool {
 		return p.Origin.Key == "host"
 	}
 	return false
+}
+
+// hasStrayGuard reports whether p is about a guard of an HTTPProxy that a dash has made a route of its own.
+func (o *Object) hasStrayGuard(p ingress.Problem) bool {
+	route := o.root().Get("spec", "routes").Item(p.Source.Rule)
+	isSet := func(field string) bool { return route.Get(field) != nil }
+	return p.Code == contour.CodeRoute && !isSet("conditions") && slices.ContainsFunc(guardFields, isSet)
 }
 
 // noteLostGuards adds to s.losingGuards those problems of o, from the given index on, that may have lost a guard.
@@ -93,7 +109,7 @@ func (s *Set) noteLostGuards(o *Object, from int) {
 
 // leavesTextUnread reports whether p says that some or all of o is not read, although o is meant for the gateway.
 func (s *Set) leavesTextUnread(o *Object, p *Problem) bool {
-	if o.Ref.Kind != "" && !isKnown(o.Ref) && meantKind(o.Ref) == "" && !slices.Contains(routeKinds, o.Ref.Kind) {
+	if o.Ref.Kind != "" && !isKnown(o.Ref) && meantKind(o.Ref) == "" && !slices.Contains(routeKinds, o.Ref.Kind) && !o.isListenerSet() {
 		return false
 	}
 	switch p.Code {
@@ -105,22 +121,33 @@ func (s *Set) leavesTextUnread(o *Object, p *Problem) bool {
 	return errors.Is(p.Err, cause.ErrUnknownKey)
 }
 
+func (o *Object) isListenerSet() bool { return strings.HasSuffix(o.Ref.Kind, "ListenerSet") }
+
 // otherGuardFields are those of Gateways and of Traefik's Middlewares and TLSOptions; see guardFields.
-var otherGuardFields = strings.Fields("frontend basicAuth digestAuth forwardAuth ipAllowList ipWhiteList clientAuth")
+var otherGuardFields = strings.Fields("frontend caCertificateRefs basicAuth digestAuth forwardAuth ipAllowList ipWhiteList clientAuth")
 
 // mentionsGuard reports whether o has the key of a guard at any depth.
 func (o *Object) mentionsGuard() (found bool) {
+	mayConfigure := cmp.Or(meantKind(o.Ref), o.Ref.Kind) == "ConfigMap" && (o.Ref.Name == "" || o.configures(nil) != "")
 	o.eachField(func(_, name string, value *document.Node) {
 		text := meantText(value)
-		isField := slices.Contains(guardFields, name) || slices.Contains(otherGuardFields, name) && value.Kind() == document.Object
+		isLabel := value.Kind() != document.Object && value.Kind() != document.List
+		isField := slices.Contains(guardFields, name) || slices.Contains(otherGuardFields, name) && !isLabel
+		isOfListener := name == "type" && text == "ExternalAuth" || strings.HasSuffix(name, "/tls-terminate-mode") && strings.Contains(text, "MUTUAL")
 		isAnnotation := dialect.GuardsAmong(map[string]string{name: text}) != nil || dialect.GuardsService(name, text)
-		found = found || isField || isAnnotation || o.Ref.Kind == "ConfigMap" && o.configures(nil) != "" && isGuardOfConfigMap(name, text)
+		isSetting := mayConfigure && isGuardOfConfigMap(name, text)
+		found = found || isField || isOfListener || (isAnnotation || isSetting) && !controllers.AdmitsEveryone(text)
 	})
 	return found
 }
 
-// trafficFields are the settings of a policy that refuse some requests, but keep no client out.
-var trafficFields = strings.Fields("rateLimit cors faultInjection")
+// harmlessFields are further settings of a policy that keep no client out, although some refuse requests.
+var harmlessFields = strings.Fields(`rateLimit cors faultInjection accessLog allowGlobalAccess connectionDraining logging
+	maxRatePerEndpoint region routingType sessionAffinity sslPolicy timeoutSec`)
+
+// harmlessPolicies are kinds whose fields all keep no client out.
+var harmlessPolicies = strings.Fields(`BackendConfigPolicy DNSPolicy GCPSessionAffinityPolicy GCPTrafficDistributionPolicy
+	RateLimitPolicy TargetGroupPolicy TLSPolicy`)
 
 // guardPlugin matches the names of Kong's plugins that keep clients out.
 var guardPlugin = regexp.MustCompile(`auth|acl|jwt|oidc|openid|saml|opa|restriction|termination|bot-detection`)
@@ -130,5 +157,20 @@ func (o *Object) mayAuthorize() bool {
 	if strings.HasPrefix(o.Ref.Kind, "Kong") {
 		return guardPlugin.MatchString(o.root().Get("plugin").Text())
 	}
-	return !onlyTunes(o.root().Get("spec"), trafficFields...)
+	return !slices.Contains(harmlessPolicies, o.Ref.Kind) && (o.Ref.Kind == "AuthorizationPolicy" || hasUnknownSetting(o.root().Get("spec")))
+}
+
+// hasUnknownSetting reports whether the spec of a policy has more than its targets and harmless settings.
+func hasUnknownSetting(spec *document.Node) bool {
+	for key, value := range spec.Members() {
+		switch name := key.Text(); {
+		case slices.Contains([]string{"default", "defaults", "override", "overrides"}, name): // they wrap the settings
+			if hasUnknownSetting(value) {
+				return true
+			}
+		case !slices.Contains(targetFields, name) && !slices.Contains(harmlessFields, name) && !isTuning(name, value):
+			return true
+		}
+	}
+	return spec == nil // its key may be misspelled
 }

@@ -59,16 +59,6 @@ func meantText(n *document.Node) string {
 	return strings.TrimSpace(strings.Join(lines, "\n"))
 }
 
-// hasListenerGuard reports whether o, a rejected Gateway, seems to ask for client certificates or to
-// have a filter that can keep clients out.
-func (o *Object) hasListenerGuard() (found bool) {
-	o.eachField(func(_, name string, value *document.Node) {
-		isLabel := value.Kind() != document.Object && value.Kind() != document.List
-		found = found || !isLabel && (name == "frontend" || name == "caCertificateRefs" || slices.Contains(guardFields, name))
-	})
-	return found
-}
-
 // onlyTargets returns the JSON of a BackendTLSPolicy that has nothing but the targets that o
 // names. Such a policy is invalid, so their backends answer 500.
 func (o *Object) onlyTargets() []byte {

@@ -20,7 +20,6 @@ import (
 	"github.com/readdress/readdress/route/ingress/contour"
 	"github.com/readdress/readdress/route/ingress/endpoints"
 	"github.com/readdress/readdress/route/ingress/gateway"
-	"github.com/readdress/readdress/route/ingress/internal/dialect"
 )
 
 // A Set holds the objects of any number of files, as a cluster would after they
@@ -102,9 +101,6 @@ func (s *Set) add(o *Object) {
 		if o.Ref.Kind == "Service" {
 			o.keepPorts()
 			o.keepServiceGuards()
-		}
-		if o.Ref.Kind == "Gateway" && isKnown(o.Ref) && o.hasListenerGuard() {
-			s.report(ingress.Warning, ingress.CodeDropped, o, nil, "%v: correct the Gateway", dialect.ErrGuardedGateway).Err = dialect.ErrGuardedGateway
 		}
 		for i := before; i < len(s.Problems) && s.Survey && !isKnown(o.Ref); i++ {
 			s.Problems[i].Severity = ingress.Note // it would not have been read anyway

@@ -35,7 +35,7 @@ func (s *Set) reportUnread(o *Object) {
 	case slices.Contains(trafficKinds, o.Ref.Kind):
 		s.report(ingress.Warning, CodeKind, o, nil, "objects of kind %.128s route traffic but are not read: check their requests by hand, or write them as an Ingress or HTTPRoute", name).Nature = ingress.Unsupported
 	case o.mayGuard():
-		s.report(ingress.Warning, CodeGuard, o, nil, "this %.128s may restrict access but is not read: enforce it in the proxy, and list its kind or name as handled", name).Nature = ingress.Unsupported
+		s.report(ingress.Warning, CodeGuard, o, nil, "this %.128s may restrict access but is not read: enforce it in the proxy, and list %.64s or %.128s as handled", name, o.Ref.Kind, o.Ref.Kind+"/"+o.Ref.Name).Nature = ingress.Unsupported
 	default:
 		s.report(ingress.Note, CodeKind, o, nil, "objects of kind %.128s are not read", name)
 	}
@@ -50,6 +50,9 @@ func (o *Object) mayGuard() bool {
 		return true
 	}
 	spec := o.root().Get("spec")
+	if o.Ref.Group == "gateway.envoyproxy.io" && names.Edits(o.Ref.Kind, "SecurityPolicy") <= 2 { // even if its target is misspelled
+		return true
+	}
 	if slices.Contains(extensionKinds, o.Ref.Kind) {
 		return authenticates(spec)
 	}
@@ -58,17 +61,21 @@ func (o *Object) mayGuard() bool {
 }
 
 // onlyTunes reports whether a policy has settings, and all are known to keep nobody out.
-func onlyTunes(spec *document.Node, further ...string) (tunes bool) {
+func onlyTunes(spec *document.Node) (tunes bool) {
 	for key, value := range spec.Members() {
 		switch name := key.Text(); {
 		case slices.Contains(targetFields, name):
-		case slices.Contains(tuningFields, name) && value.Get("clientValidation") == nil, slices.Contains(further, name):
+		case isTuning(name, value):
 			tunes = true
 		default:
 			return false
 		}
 	}
 	return tunes
+}
+
+func isTuning(name string, value *document.Node) bool {
+	return slices.Contains(tuningFields, name) && value.Get("clientValidation") == nil
 }
 
 var kindNames = survey.Kinds()

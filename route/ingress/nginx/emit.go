@@ -116,6 +116,11 @@ func (l *location) setHeaders(e *ingress.Entry, located bool, block *script) {
 			if s.contentType != "" && e.Response != nil && e.Response.Text != "" {
 				response = append(response, ingress.HeaderOp{Name: "Content-Type", Value: s.contentType})
 			}
+			for _, h := range s.withheld {
+				if !l.o.getsFromAuthentication(h.Name) { // a ConfigMap's snippet cannot know that
+					request = append(request, h)
+				}
+			}
 			request = l.expand(request, &e.RequestTemplates, s.request)
 			response = append(response, s.response...)
 			hidden = append(hidden, s.hidden...)

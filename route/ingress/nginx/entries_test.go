@@ -128,7 +128,7 @@ func TestPathVariables(t *testing.T) {
 	got := nginx.New(nil).Rewrite([]*ingress.Ingress{in}, nil)
 	require.Len(t, got.Entries, 2)
 	for i, want := range []string{"web.shop.svc.cluster.local:80", "other.shop.svc.cluster.local:8080"} {
-		assert.Equal(t, []ingress.HeaderOp{{Name: "l5d-dst-override", Value: want}, withheld}, got.Entries[i].RequestHeaders)
+		assert.Equal(t, []ingress.HeaderOp{withheld, {Name: "l5d-dst-override", Value: want}}, got.Entries[i].RequestHeaders)
 		assert.Equal(t, []ingress.HeaderOp{{Op: ingress.AddHeader, Name: "X-By", Value: "web"}}, got.Entries[i].ResponseHeaders)
 	}
 	assert.Equal(t, strings.Index(line, "proxy_set_header X-Id"), find(t, got.Problems, nginx.CodeVariable).Origin.Offset)
@@ -136,7 +136,7 @@ func TestPathVariables(t *testing.T) {
 	in.Rules[0].Paths[1].Backend.Service = "a\r\nX-Evil: b"
 	got = nginx.New(nil).Rewrite([]*ingress.Ingress{in}, nil)
 	require.Len(t, got.Entries, 2)
-	assert.Equal(t, []ingress.HeaderOp{{Name: "l5d-dst-override"}, withheld}, got.Entries[1].RequestHeaders)
+	assert.Equal(t, []ingress.HeaderOp{withheld, {Name: "l5d-dst-override"}}, got.Entries[1].RequestHeaders)
 }
 
 // TestSources: an entry's Source says from which path it came and what part of

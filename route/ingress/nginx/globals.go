@@ -113,6 +113,7 @@ func (r *rewriter) readGlobals(p profile, c *ingress.Cluster, out *ingress.Trans
 		g.defaultBackend = resolveService(&g.Report, c, r.DefaultBackend, rewrite.Origin{})
 	}
 	if !p.appliesGlobals {
+		g.withholdHeaders(r.ConfigMap, r.Handled)
 		return g, r.ConfigMap
 	}
 	g.ClosedStatus = p.closedStatus
@@ -126,6 +127,32 @@ func (r *rewriter) readGlobals(p profile, c *ingress.Cluster, out *ingress.Trans
 	g.http = new(script)
 	g.Apply(g)
 	return g, rest
+}
+
+// withholdHeaders removes the client's own values of the headers that m would set if it were applied.
+func (g *globals) withholdHeaders(m *ingress.ConfigMap, handled []string) {
+	if m == nil {
+		return
+	}
+	applied := &globals{cluster: g.cluster, http: new(script), location: new(script)}
+	applied.Table, applied.Out = globalKeys, new(ingress.Translation)
+	setting := &ingress.ConfigMap{Data: map[string]string{"location-snippet": m.Data["location-snippet"], "proxy-set-headers": m.Data["proxy-set-headers"]}}
+	maps.DeleteFunc(setting.Data, func(_, text string) bool { return strings.TrimSpace(text) == "" })
+	if len(setting.Data) == 0 {
+		return
+	}
+	applied.Use(globalKeys.ReadConfig(setting, handled, applied.Out))
+	applied.Apply(applied)
+
+	note := ingress.Problem{Severity: ingress.Note, Code: CodeIgnored, Detail: "its headers for the backends are not set"}
+	note.Source = ingress.Source{Kind: "ConfigMap", Namespace: m.Namespace, Name: m.Name}.Object()
+	g.http = new(script)
+	for _, h := range slices.Concat(applied.http.request, applied.http.withheld, applied.location.request, applied.location.withheld) {
+		g.http.withheld = append(g.http.withheld, dialect.Replacement{Name: h.Name, Value: h.Value}.Withhold(&note)...)
+	}
+	if g.http.withheld != nil {
+		g.Out.Problems = append(g.Out.Problems, note)
+	}
 }
 
 // adviseDropIn rewords the problems of a ConfigMap whose keys DropIn would apply.
@@ -203,10 +230,14 @@ func (g *globals) readHeaders(v value, list *[]ingress.HeaderOp) {
 		g.Warn(CodeValue, v.Origin(), "%v; paths are served without its headers", err)
 	}
 	r := o.newSnippetReader(v)
-	for _, name := range slices.Sorted(maps.Keys(data)) {
-		r.header(snippet.Directive{Name: name}, &r.request, ingress.SetHeader, name, strings.TrimSpace(data[name]))
+	read := &r.response
+	if list == &g.http.request {
+		read = &r.request
 	}
-	*list = append(*list, r.request...)
+	for _, name := range slices.Sorted(maps.Keys(data)) {
+		r.header(snippet.Directive{Name: name}, read, ingress.SetHeader, name, strings.TrimSpace(data[name]))
+	}
+	*list, g.http.withheld = append(*list, *read...), append(g.http.withheld, r.withheld...)
 }
 
 // readCompression returns the function for the key that turns one of nginx's modules on.

@@ -34,6 +34,7 @@ type object struct {
 	secrets map[string][]string // of tls, by host; see secretsFor
 
 	annotations map[string]string // as they are written
+	authHeaders map[string]bool   // see getsFromAuthentication
 
 	rejected bool // the controller drops the whole Ingress, so only its guards count
 

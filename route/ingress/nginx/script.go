@@ -158,6 +158,7 @@ type script struct {
 	contentType string      // of default_type
 
 	request  []ingress.HeaderOp
+	withheld []ingress.HeaderOp // in place of the directives for the request that are unsupported
 	hidden   []ingress.HeaderOp // of proxy_hide_header
 	response []ingress.HeaderOp
 

@@ -379,7 +379,8 @@ func (o *object) certificateScope() string {
 // older Ingress has any. If the proxy does not enforce them, they close those paths.
 func (s *server) addCertificate(o *object) {
 	scope := o.certificateScope()
-	if o.lacksCertificateCheck && s.uncheckedBy[scope] == nil {
+	isOptional := o.annotations[prefix+"auth-tls-verify-client"] == "optional"
+	if o.lacksCertificateCheck && !isOptional && s.uncheckedBy[scope] == nil {
 		s.uncheckedBy = with(s.uncheckedBy, scope, o)
 	}
 	switch i := slices.IndexFunc(o.Policies, isCertificate); {

@@ -88,7 +88,8 @@ func (r *snippetReader) directive(d snippet.Directive) {
 	case c == class.Harmless:
 		r.fail(c, CodeIgnored, "%s is ignored: it does not affect routing or rewriting", d.Name)
 	case c.Outcome() == class.Warned:
-		r.fail(c, CodeRefused, "%s is unsupported (%s): %v", d, c.Effect(), dialect.Handle(""))
+		p := r.fail(c, CodeRefused, "%s is unsupported (%s): %v", d, c.Effect(), dialect.Handle(""))
+		r.withholdInputs(d, false, p)
 	default:
 		r.fail(c, CodeSnippet, "%s is unsupported or malformed, and may restrict or divert requests: use an annotation, or %v", d, dialect.Handle(""))
 	}

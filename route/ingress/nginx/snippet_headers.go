@@ -3,6 +3,7 @@ package nginx
 // This file translates the directives of a snippet that change headers.
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 
@@ -84,41 +85,77 @@ func (r *snippetReader) header(d snippet.Directive, list *[]ingress.HeaderOp, op
 		err = ingress.HeaderTemplate{Name: name, Value: template}.Validate()
 		size = max(size, maxText/maxTemplates)
 	}
+	var unset *ingress.Problem
 	switch {
 	case err != nil:
-		r.fail(class.Header, CodeVariable, "%s: %v", d, err)
-		r.withhold(list, op, name, text)
+		unset = r.fail(class.Header, CodeVariable, "%s: %v", d, err)
 	case !token.Is(name) || strings.ContainsFunc(text, dialect.IsControl):
-		r.o.Error(CodeValue, r.at, "%s: the name or the value has an invalid character, so the header is not set", d)
-		r.withhold(list, op, name, text)
+		unset = r.o.Error(CodeValue, r.at, "%s: the name or the value has an invalid character, so the header is not set", d)
 	case r.expanded+size > maxText:
-		r.o.Error(CodeValue, r.at, "%s: values with variables may have %d bytes in all, and %d may depend on the request, so the header is not set", d, maxText, maxTemplates)
-		r.withhold(list, op, name, text)
+		unset = r.o.Error(CodeValue, r.at, "%s: values with variables may have %d bytes in all, and %d may depend on the request, so the header is not set", d, maxText, maxTemplates)
 	case text == "":
 		*list = append(*list, ingress.HeaderOp{Op: ingress.RemoveHeader, Name: name})
 	default:
 		r.expanded += size
 		*list = append(*list, ingress.HeaderOp{Op: op, Name: name, Value: text})
 	}
+	if unset != nil && list == &r.request {
+		r.withhold(dialect.Replacement{Name: name, Value: text}, unset)
+	}
 }
 
-// withhold removes the client's value of a header that cannot be set, unless the authentication service
-// supplies that header, in which case the client's never passes.
-func (r *snippetReader) withhold(list *[]ingress.HeaderOp, op ingress.HeaderAction, name, text string) {
-	if list == &r.request && op == ingress.SetHeader && !r.o.getsFromAuthentication(name) {
-		*list = append(*list, dialect.Withheld(name, text)...)
+// withholdInputs withholds the headers that d, an unsupported directive or block, would replace with headers-more.
+func (r *snippetReader) withholdInputs(d snippet.Directive, isConditional bool, p *ingress.Problem) {
+	if d.Name == "if" && d.Block != "" && !isConditional {
+		inner, _ := snippet.Nginx(d.Block[1 : len(d.Block)-1])
+		for _, d := range inner {
+			r.withholdInputs(d, true, p)
+		}
 	}
+	for _, arg := range d.Args {
+		name, text, _ := strings.Cut(arg, ":")
+		if strings.HasSuffix(d.Name, "_input_headers") && !strings.HasPrefix(name, "-") && !strings.HasSuffix(name, "*") {
+			r.withhold(dialect.Replacement{Name: strings.TrimSpace(name), Value: text, IsConditional: isConditional}, p)
+		}
+	}
+}
+
+// maxWithheld bounds the headers that one snippet withholds, and the variables that are followed for that.
+const maxWithheld = 256
+
+// setVariable matches a set directive, and captures its variable and its value.
+var setVariable = regexp.MustCompile(`\bset\s+(\$\w+)\s+([^;]{1,128})`)
+
+// withhold removes the client's value of a header that cannot be set.
+func (r *snippetReader) withhold(header dialect.Replacement, p *ingress.Problem) {
+	if len(r.withheld) == maxWithheld || r.o.getsFromAuthentication(header.Name) {
+		return
+	}
+	if r.variables == nil {
+		r.variables = append([][]string{}, setVariable.FindAllStringSubmatch(r.text, maxWithheld)...)
+	}
+	for _, set := range r.variables { // as in set $target $http_destination
+		if strings.Contains(header.Value, set[1]) {
+			header.Value += " " + set[2]
+		}
+	}
+	r.withheld = append(r.withheld, header.Withhold(p)...)
 }
 
 // getsFromAuthentication reports whether a header is among the response headers of the auth-url that applies to o.
+// The client's value of such a header never passes, and removing it would also remove that of the service.
 func (o *object) getsFromAuthentication(header string) bool {
-	names := o.Get("auth-response-headers").Text
-	if !o.Get("auth-url").Set {
-		names = ""
-		if o.settings["global-auth-url"] != "" && o.Get("enable-global-auth").Text != "false" {
+	if o.authHeaders == nil {
+		var names string
+		if o.annotations[prefix+"auth-url"] != "" {
+			names = o.annotations[prefix+"auth-response-headers"]
+		} else if o.settings["global-auth-url"] != "" && o.annotations[prefix+"enable-global-auth"] != "false" {
 			names = o.settings["global-auth-response-headers"]
 		}
+		o.authHeaders = make(map[string]bool)
+		for name := range strings.SplitSeq(strings.ToLower(names), ",") {
+			o.authHeaders[strings.TrimSpace(name)] = true
+		}
 	}
-	isHeader := func(name string) bool { return strings.EqualFold(strings.TrimSpace(name), header) }
-	return slices.ContainsFunc(strings.Split(names, ","), isHeader)
+	return o.authHeaders[strings.ToLower(header)]
 }

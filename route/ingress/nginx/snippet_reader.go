@@ -29,6 +29,8 @@ type snippetReader struct {
 	structured bool // there is a block or a fixed response
 	chained    bool // a rewrite has changed the path that later directives see
 	varies     bool // an if has rewrites
+
+	variables [][]string // the matches of setVariable, or nil until they are needed
 }
 
 // fail reports that the current directive, of class c, cannot be applied.

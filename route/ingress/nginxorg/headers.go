@@ -29,10 +29,10 @@ func (o *object) directive(b *block, at rewrite.Origin, d snippet.Directive) {
 		report.Note(CodeIgnored, at, "%s is left to the proxy", d.Name)
 	case sets && c == class.Rewrite && clientHost.MatchString(text):
 	case c != class.Header, strings.Contains(text, "$"), !sets && d.Name != "add_header" && d.Name != "proxy_hide_header":
-		report.Fail(c, CodeUnsupported, at, "%s is unsupported (%s): %v", d, c.Effect(), dialect.Handle(""))
+		p := report.Fail(c, CodeUnsupported, at, "%s is unsupported (%s): %v", d, c.Effect(), dialect.Handle(""))
 		isInEffect := sets && c == class.Header && b != &o.server
 		if isInEffect && len(b.request) < maxHeaders {
-			b.request = append(b.request, dialect.Withheld(name, text)...)
+			b.request = append(b.request, dialect.Replacement{Name: name, Value: text}.Withhold(p)...)
 		}
 	case !token.Is(name) || strings.ContainsFunc(text, dialect.IsControl):
 		report.Fail(c, CodeValue, at, "%s has an invalid character: remove it", d)

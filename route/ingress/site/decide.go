@@ -155,10 +155,10 @@ func (s *Site) decide(client netip.Addr, d *Decision, r *Request, scratch *rewri
 		// No table was asked, so the URL has yet to be validated.
 		err = new(Site).lookup(d, r, scratch)
 	}
-	switch _, isRefused := err.(*ingress.LostGuardError); {
+	switch refusal, isRefused := errors.AsType[*ingress.LostGuardError](err); {
 	case err == nil:
 	case isRefused:
-		d.Status, d.Err = statusInternalError, err
+		d.Status, d.Err = statusInternalError, refusal
 	case errors.Is(err, route.ErrNoRoute):
 		d.Status, d.Err = statusNotFound, err
 	default:
@@ -186,10 +186,6 @@ func (s *Site) locate(d *Decision, r *Request, scratch *rewrite.Scratch) error {
 func (s *Site) find(d *Decision, r *Request, scratch *rewrite.Scratch) (*Site, error) {
 	switch {
 	case s == nil:
-	case s.refusal != nil: // it is a part of another Site
-		if _, err := s.withRefusal(nil).find(d, r, scratch); !errors.Is(err, route.ErrNoRoute) {
-			return nil, s.refusal
-		}
 	case s.table != nil:
 		return s, s.lookup(d, r, scratch)
 	case s.choose != nil:
@@ -197,11 +193,17 @@ func (s *Site) find(d *Decision, r *Request, scratch *rewrite.Scratch) (*Site, e
 			return s.parts[i].find(d, r, scratch)
 		}
 	default:
+		missed := route.ErrNoRoute
 		for _, part := range s.parts {
-			if from, err := part.find(d, r, scratch); err == nil || !errors.Is(err, route.ErrNoRoute) {
+			from, err := part.find(d, r, scratch)
+			if err == nil || !errors.Is(err, route.ErrNoRoute) {
 				return from, err
 			}
+			if _, isRefused := err.(yieldingRefusal); isRefused {
+				missed = err
+			}
 		}
+		return nil, missed
 	}
 	return nil, route.ErrNoRoute
 }
@@ -241,6 +243,9 @@ func (s *Site) lookup(d *Decision, r *Request, scratch *rewrite.Scratch) (err er
 	}
 	d.located = d.Client
 	d.Route, d.result, err = s.table.Route(&d.located, r.Header, (*Route).program, scratch)
+	if s.refusal != nil { // s is a part of a Site that is not refused itself
+		return s.refuse(d, err)
+	}
 	if err == nil && len(d.Route.Entry.Backends) > 1 {
 		d.picker = s.splits[d.Route.split].picker
 	}

@@ -215,7 +215,8 @@ func (s *Site) checkReadings(d *Decision, r *Request) error {
 		case g == nil, g.Entry.Response != nil && !g.protected:
 			// This host does not forward the reading, but another may guard it for the same Service.
 			isOtherPath := read.url.Path != d.located.Path && read.url.Path != d.Client.Path
-			if isOtherPath && !read.counted && read.method == "" && s.protectsPath(chosen, read.url.Path) {
+			isBackendPath := isOtherPath && !read.counted && read.method == ""
+			if isBackendPath && s.hasStricterNeighbour(chosen) && s.protectsPath(chosen, read.url.Path) {
 				return errDisguised
 			}
 		case read.rare && !g.Entry.Response.Refuses() && !s.protectsPath(chosen, read.url.Path):

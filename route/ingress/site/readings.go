@@ -11,22 +11,29 @@ import (
 
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
+	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/internal/spelling"
 )
 
 // spellings says which of the rarer ways to spell a URL matter to a set of routes.
 type spellings struct {
-	reserved   string                 // the characters in their paths that a client could escape
-	params     []string               // the query parameters that they test
-	counts     bool                   // one of them is an expression that counts characters; see spelling.Counts
-	mixed      spelling.MixedSegments // of their templates
-	beginnings spelling.Beginnings    // of their paths
+	reserved   string                              // the characters in their paths that a client could escape
+	params     []string                            // the query parameters that they test
+	counts     bool                                // one of them is an expression that counts characters; see spelling.Counts
+	mixed      spelling.MixedSegments              // of their templates
+	beginnings spelling.Beginnings[ingress.Target] // of their paths
 }
 
 func (p *spellings) addRoute(r *Route) {
 	p.counts = p.counts || r.counts
 	p.addReserved(r.Entry.Pattern.Path)
-	p.beginnings.Add(r.path.Literal())
+	owners := r.targets()
+	if owners == nil { // a fixed refusal stands for any backend of its namespace
+		owners = []ingress.Target{{Namespace: r.Entry.Source.Namespace}}
+	}
+	for _, owner := range owners {
+		p.beginnings.Add(r.path.Literal(), owner)
+	}
 	if r.Entry.Pattern.Type == route.Template {
 		p.mixed = p.mixed.Add(r.Entry.Pattern.Path)
 	}
@@ -99,10 +106,13 @@ func (r withMethod) Method() string { return r.method }
 func (p *spellings) appendReadings(list []reading, u *rewrite.URL, chosen *Route) []reading {
 	usual, rare := spelling.Readings(u.Path, p.reserved), spelling.RareReadings(u.Path)
 	own := chosen.path.Literal()
-	for _, path := range slices.Concat(usual, rare) {
-		rare = p.beginnings.AppendReadings(rare, path, own)
+	owners := func() []ingress.Target {
+		return append(chosen.exposedTargets(), ingress.Target{Namespace: chosen.Entry.Source.Namespace})
 	}
-	rare = p.beginnings.AppendReadings(rare, u.Path, own)
+	for _, path := range slices.Concat(usual, rare) {
+		rare = p.beginnings.AppendReadings(rare, path, own, owners)
+	}
+	rare = p.beginnings.AppendReadings(rare, u.Path, own, owners)
 	list = p.appendVariants(list, u, usual, false)
 	if rare != nil {
 		list = p.appendVariants(list, u, rare, true)

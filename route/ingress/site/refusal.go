@@ -4,6 +4,7 @@ package site
 
 import (
 	"cmp"
+	"errors"
 	"regexp"
 	"slices"
 
@@ -72,7 +73,8 @@ func (v *review) refuseLostGuards() (first *ingress.LostGuardError) {
 // have lost a guard. Such a Site answers every request with 500, so a program should not start with it, and
 // package sitehttp does not swap it in. Its routes are still there to be listed.
 //
-// [Join] and the like are not refused for a part. Only the requests that the part has a route for get 500.
+// [Join] and the like are not refused for a part. Such a part answers 500 if it has a route that names the
+// request's host, and otherwise only if no other part has a route.
 func (s *Site) Err() error {
 	if s == nil || s.refusal == nil {
 		return nil
@@ -80,12 +82,31 @@ func (s *Site) Err() error {
 	return s.refusal
 }
 
-// withRefusal returns a copy of s that is refused for the given reason, or is not refused if that is nil.
+// withRefusal returns a copy of s and its parts that is refused for the given reason, or is not refused if that is nil.
 func (s *Site) withRefusal(why *ingress.LostGuardError) *Site {
-	if s.refusal == why {
+	if s == nil || s.refusal == why {
 		return s
 	}
 	refused := *s
-	refused.refusal = why
+	refused.refusal, refused.parts = why, slices.Clone(s.parts)
+	for i, part := range s.parts {
+		refused.parts[i] = part.withRefusal(why)
+	}
 	return &refused
+}
+
+// A yieldingRefusal is the error of a refused part that leaves a request to the other parts.
+type yieldingRefusal struct{ *ingress.LostGuardError }
+
+func (e yieldingRefusal) Unwrap() []error { return []error{e.LostGuardError, route.ErrNoRoute} }
+
+// refuse returns the error of a refused table, whose lookup has set d and returned err. A route without a host
+// may have lost it by the very mistake, so it must not take the hosts of other tenants.
+func (s *Site) refuse(d *Decision, err error) error {
+	yields := errors.Is(err, route.ErrNoRoute) || err == nil && d.Route.Entry.Pattern.Host == ""
+	d.Route = nil
+	if yields {
+		return yieldingRefusal{s.refusal}
+	}
+	return s.refusal
 }

@@ -29,7 +29,7 @@ type Config struct {
 	Objects   *dialects.Objects // those of Set that were loaded; nil without manifests
 	Decisions []ingress.Decision
 	Problems  []ingress.Problem
-	// Refusals say why the gateway would refuse the manifests. They are among Problems only after AsGateway.
+	// Refusals say why the gateway would refuse the manifests. Load keeps them out of Problems.
 	Refusals  []ingress.Problem
 	Wording   Wording // for the remedies of Problems
 	Sites     []*Site

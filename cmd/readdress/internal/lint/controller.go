@@ -43,6 +43,8 @@ func ForController(c *engine.Config, list []Diagnostic) []Diagnostic {
 			d.Level, d.Detail = ingress.Note, "this holds only if GKE's own controller does not serve the Ingress: "+d.Detail
 		} else if d.Level != ingress.Note && unplaced.explains(d) {
 			d.Level, d.Detail = ingress.Note, "this holds only if objects without a namespace go to default: "+d.Detail
+		} else if _, isUnread := d.from.Err.(*cause.UnreadGuard); isUnread && d.from.Status != 0 {
+			d.Level, d.Detail = ingress.Warning, d.Detail+" here, but its own controller serves it"
 		}
 	}
 	hasServices, written := c.Set.Cluster().Service != nil, writtenAuthorities(c, unplaced)

@@ -28,17 +28,12 @@ var (
 	gce = &Controller{"the GKE ingress controller", []string{"cloud.google.com/", "beta.cloud.google.com/"}, []Row[any]{
 		{Name: "backend-config", On: Service},
 	}}
-	alb = &Controller{"the AWS Load Balancer Controller", []string{"alb.ingress.kubernetes.io/"}, []Row[any]{
-		{Name: "auth-type", On: both, Off: []string{"none"}},
-		{Name: "inbound-cidrs", Type: AllowList, Off: []string{"0.0.0.0/0"}}, // its default
+	alb = &Controller{"the AWS Load Balancer Controller", controllers.PrefixesOf["alb"], withAccess("alb", []Row[any]{
 		{Name: "security-groups", Aliases: []string{"security-group-prefix-lists", "frontend-nlb-security-groups"}},
 		{Name: "wafv2-acl-arn", Aliases: []string{"wafv2-acl-name", "waf-acl-id", "web-acl-id"}, Off: []string{"none"}},
 		{Name: "mutual-authentication", Type: onIf("JSON", func(s string) bool { return strings.Contains(s, "verify") })},
-		{Name: "jwt-validation", On: both},
-	}}
-	openShift = &Controller{"the OpenShift router", []string{"haproxy.router.openshift.io/"}, []Row[any]{
-		{Name: "ip_allowlist", Aliases: []string{"ip_whitelist"}, Type: onIf("CIDR list", func(s string) bool { return !AdmitsEveryone(strings.Fields(s)) })},
-	}}
+	})}
+	openShift = &Controller{"the OpenShift router", controllers.PrefixesOf["openshift"], withAccess("openshift", nil)}
 
 	platforms = []cloud{{gce, "gce"}, {alb, "alb"}, {openShift, "openshift"}}
 	clouds    = slices.Concat(platforms, gateways)

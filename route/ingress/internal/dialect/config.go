@@ -18,6 +18,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/readdress/readdress/internal/cause"
 	"github.com/readdress/readdress/internal/names"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
@@ -107,7 +108,11 @@ func (r *Reader[S]) readKey(c *Config, key, text string) {
 		c.handled = append(c.handled, t.restrictions(&ingress.ConfigMap{Data: map[string]string{key: text}}, nil)...)
 	case global == "" && row.On&ConfigMap == 0: // unknown, or only an annotation
 		advice, nature := r.adviseKey(key, hasRow && !row.Borrowed) // a Borrowed row is another controller's annotation
-		r.Warn(t.Codes.Unknown, v.Origin(), "%s does not read this key from its ConfigMap: %s", t.Name, advice).Nature = nature
+		p := r.Warn(t.Codes.Unknown, v.Origin(), "%s does not read this key from its ConfigMap: %s", t.Name, advice)
+		p.Nature = nature
+		if nature == ingress.Mistake && r.isMisspelledGuard(c, key, text) {
+			p.Err = cause.ErrUnknownKey // which gets its files refused
+		}
 	case v.Text == "" && row.On != ConfigMap:
 		// A blank value counts as absent. But for a key that only the ConfigMap has, such as
 		// no-tls-redirect-locations, it replaces the default.
@@ -133,6 +138,12 @@ func (r *Reader[S]) readKey(c *Config, key, text string) {
 	default:
 		r.unsupportedKey(c, v)
 	}
+}
+
+// isMisspelledGuard reports whether an unknown key was meant to be a guard that c lacks.
+func (r *Reader[S]) isMisspelledGuard(c *Config, key, text string) bool {
+	meant := r.Table.meantName(key, r.Table.configKeys())
+	return c.data[meant] == "" && refusesClients(r.Table.Prefixes[0]+strings.TrimPrefix(meant, "global-"), text)
 }
 
 // adviseKey returns the remedy and the nature of a key that the controller does not read.

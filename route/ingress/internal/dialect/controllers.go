@@ -80,10 +80,10 @@ var (
 	}}
 )
 
-// withAccess returns the rows of a dialect's logins, certificates and address lists, followed by others.
-func withAccess(dialect string, others []Row[any]) (rows []Row[any]) {
-	for _, a := range controllers.AccessOf[dialect] {
-		row := Row[any]{Name: a.Name, Aliases: a.Aliases, Doc: a.Doc}
+// withAccess returns the rows of a controller's logins, certificates and address lists, followed by others.
+func withAccess(controller string, others []Row[any]) (rows []Row[any]) {
+	for _, a := range controllers.AccessOf[controller] {
+		row := Row[any]{Name: a.Name, Aliases: a.Aliases, Off: a.Off, Doc: a.Doc}
 		if a.IsAllowList {
 			row.Type = AllowList
 		}
@@ -164,6 +164,9 @@ func looksLikeGuard(key, value string) bool {
 	isOn := func(g guard) bool { return !g.row.isOff(strings.TrimSpace(value)) }
 	return slices.ContainsFunc(guardsByName[name], isOn) && !controllers.IsReserved(key) && !controllers.IsHarmless(key)
 }
+
+// IsNameOfGuard reports whether some controller has a guard of this name, after its prefix.
+func IsNameOfGuard(name string) bool { return guardsByName[name] != nil }
 
 // refusal matches the directives of nginx and HAProxy that keep clients out. A snippet can hold other things for
 // which its own controller closes a path, such as a condition, but those are no reason to close it elsewhere.

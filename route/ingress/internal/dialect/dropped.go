@@ -1,7 +1,6 @@
 package dialect
 
 import (
-	"errors"
 	"maps"
 	"slices"
 	"strings"
@@ -16,10 +15,6 @@ import (
 )
 
 // This file describes the guarded paths that are not served, for ingress.Translation.Protect.
-
-// ErrGuardedGateway is the Err of the problem by which package manifests tells the loader not to infer
-// listeners. They would lack the guard of the Gateway whose place they take.
-var ErrGuardedGateway = errors.New("the Gateway has a guard and is rejected, so its routes are not served")
 
 // Dropped returns closed copies of the guarded ones among entries.
 func Dropped(entries ...ingress.Entry) (list []ingress.Entry) {

@@ -9,29 +9,19 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/readdress/readdress/internal/ingress/controllers"
 	"github.com/readdress/readdress/internal/jsonread"
 	"github.com/readdress/readdress/route/ingress"
 )
 
 var (
-	apisix = &Controller{"APISIX", []string{"k8s.apisix.apache.org/"}, []Row[any]{
-		{Name: "allowlist-source-range", Type: AllowList},
-		{Name: "blocklist-source-range"},
-		{Name: "auth-type", Type: onIf("login", func(s string) bool { return strings.HasSuffix(s, "Auth") })}, // basicAuth or keyAuth
-		{Name: "auth-uri"},
+	apisix = &Controller{"APISIX", controllers.PrefixesOf["apisix"], withAccess("apisix", []Row[any]{
 		{Name: "enable-csrf", Type: onIf("boolean", func(s string) bool { return s == "true" })},
 		{Name: "http-allow-methods"},
 		{Name: "http-block-methods"},
 		{Name: pluginConfigKey},
-	}}
-	higress = &Controller{"Higress", []string{"higress.io/", "mse.ingress.kubernetes.io/"}, []Row[any]{
-		{Name: "whitelist-source-range", Type: AllowList},
-		{Name: "auth-tls-secret"},
-		{Name: "auth-type"}, // before version 2
-		// Its commercial editions have these, and the second prefix.
-		{Name: "domain-whitelist-source-range", Type: AllowList},
-		{Name: "blacklist-source-range", Aliases: []string{"denylist-source-range", "domain-blacklist-source-range"}},
-	}}
+	})}
+	higress = &Controller{"Higress", controllers.PrefixesOf["higress"], withAccess("higress", nil)}
 	skipper = &Controller{"Skipper", []string{"zalando.org/"}, []Row[any]{
 		{Name: "skipper-filter", Aliases: []string{"ratelimit"}, Type: eskip}, // both take any filter
 		{Name: "skipper-predicate", Type: eskip},

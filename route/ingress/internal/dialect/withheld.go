@@ -8,19 +8,29 @@ import (
 	"github.com/readdress/readdress/route/ingress"
 )
 
-// ofProxy are the headers that a proxy has to pass on or sets itself, beside those of framing and X-Forwarded-*.
-var ofProxy = strings.Fields("connection cookie forwarded host upgrade x-real-ip")
+// ofProxy are the headers that a proxy has to pass on or sets itself, beside those of framing.
+var ofProxy = strings.Fields(`connection content-type cookie forwarded host upgrade x-real-ip
+	x-forwarded-for x-forwarded-host x-forwarded-port x-forwarded-proto x-forwarded-scheme`)
 
-// Withheld returns what to do in place of an unsupported directive that would replace a request's header by
-// value. The backend trusts that header, so the client's own is removed. That is needless if the value comes
-// from the very same header, as $http_x_user and %[req.hdr(X-User)] do for X-User.
-func Withheld(name, value string) []ingress.HeaderOp {
-	lower, value := strings.ToLower(name), strings.ToLower(value)
-	isOfProxy := token.IsFraming(name) || slices.Contains(ofProxy, lower) || strings.HasPrefix(lower, "x-forwarded-")
-	words := strings.FieldsFunc(strings.ReplaceAll(value, "${", "$"), func(r rune) bool { return strings.ContainsRune(` "'}:;,/=`, r) })
-	copiesItself := slices.Contains(words, "$http_"+strings.ReplaceAll(lower, "-", "_")) || strings.Contains(value, "("+lower+")")
-	if !token.Is(name) || isOfProxy || copiesItself {
+// A Replacement is an unsupported directive that would replace or delete a header of the request.
+type Replacement struct {
+	Name, Value   string
+	IsConditional bool
+}
+
+// Withhold returns what to do in its place, and adds that to p, the problem of the directive. The backend trusts
+// the header, so the client's own is removed. That is needless if the value comes from the very same header, as
+// $http_x_user and %[req.hdr(X-User)] do for X-User. Removing Authorization for a rule that applies to only some
+// requests would break all logins, and a backend verifies that header anyway.
+func (r Replacement) Withhold(p *ingress.Problem) []ingress.HeaderOp {
+	name, value := strings.ToLower(r.Name), strings.ToLower(r.Value)
+	isNeeded := token.IsFraming(name) || slices.Contains(ofProxy, name) || r.IsConditional && name == "authorization"
+	words := strings.FieldsFunc(strings.ReplaceAll(value, "${", "$"), func(c rune) bool { return strings.ContainsRune(` "'}:;,/=`, c) })
+	isFetched := strings.Contains(value, "hdr("+name+")") || strings.Contains(value, "hdr("+name+",")
+	copiesItself := isFetched || slices.Contains(words, "$http_"+strings.ReplaceAll(name, "-", "_"))
+	if !token.Is(name) || isNeeded || copiesItself {
 		return nil
 	}
-	return []ingress.HeaderOp{{Op: ingress.RemoveHeader, Name: name}}
+	p.Detail += "; the client's own " + r.Name[:min(len(r.Name), 64)] + " is removed"
+	return []ingress.HeaderOp{{Op: ingress.RemoveHeader, Name: r.Name}}
 }

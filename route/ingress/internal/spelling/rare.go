@@ -17,7 +17,7 @@ func RareReadings(p string) (list []string) {
 	}
 	if host, ok := strings.CutPrefix(p, "//"); ok { // Node's new URL takes the x of //x/admin for a host
 		if _, rest, ok := strings.Cut(strings.TrimLeft(host, "/"), "/"); ok {
-			list = appendResolved(list, Decode("/"+rest))
+			list = append(appendResolved(list, Decode("/"+rest)), Readings("/"+rest, "")...)
 		}
 	}
 	// One server may decode the path, and the next drop its parameters, which a backslash may or may not end.
