@@ -141,7 +141,7 @@ func (c *controller) selectObjects(b *ingressBuild) *dialects.Objects {
 		} else if c.DisableCatchAll && in.Default != nil {
 			b.errorf(o.source(), codeCatchAll, "the Ingress is ignored because of -disable-catch-all: remove spec.defaultBackend")
 			in = new(*in)
-			in.ClassName = unservedClass
+			in.ClassName = ignoredClass
 		} else if o.class == "" {
 			in = new(*in)
 			in.ClassName = b.defaultClass
@@ -156,7 +156,10 @@ func (c *controller) selectObjects(b *ingressBuild) *dialects.Objects {
 
 // unservedClass belongs to no dialect. The loader serves none of its Ingresses, but
 // keeps other routes from getting the requests for their guarded paths.
-const unservedClass = "(ignored)"
+const unservedClass = "(unserved)"
+
+// ignoredClass is mapped to unservedClass. That marks its Ingresses as ours, so that they keep their hosts.
+const ignoredClass = "(ignored)"
 
 // selectNamespaces returns whether -watch-namespace-selector admits an object.
 func (c *controller) selectNamespaces(v *view) func(*object) bool {
@@ -224,7 +227,7 @@ func (c *controller) readClasses(v *view) string {
 		declared[o.name] = ingress.DialectOf(class.Spec.Controller)
 		classes = append(classes, ingress.IngressClass{Name: o.name, Created: time.Unix(o.created, 0), Annotations: class.Metadata.Annotations})
 	}
-	v.cluster.Classes, v.cluster.Known = make(map[string]string), []string{unservedClass}
+	v.cluster.Classes, v.cluster.Known = map[string]string{ignoredClass: unservedClass}, []string{unservedClass}
 	for name, dialect := range c.IngressClasses {
 		dialect = cmp.Or(dialect, declared[name])
 		if !slices.Contains(allDialects, name) {
