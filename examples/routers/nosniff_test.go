@@ -54,8 +54,7 @@ func TestGzipOfEchoGuessesNoTypeAgainstNosniff(t *testing.T) {
 	assert.Equal(t, []string{"*/*"}, res.Header["Content-Type"])
 }
 
-// docs/gateway/gateway.md states this limit.
-func TestGzipOfEchoGuessesATypeAroundTheGateway(t *testing.T) {
+func TestGzipOfEchoGuessesNoTypeAroundTheGateway(t *testing.T) {
 	backend := ingress.Backend{Upstream: serveUpload(t, uploadedScript).Host, Weight: 1}
 	s, problems := site.New([]ingress.Entry{{Backends: []ingress.Backend{backend}}}, nil)
 	require.Empty(t, problems)
@@ -64,7 +63,7 @@ func TestGzipOfEchoGuessesATypeAroundTheGateway(t *testing.T) {
 	require.NoError(t, err)
 	defer res.Body.Close()
 	assert.Equal(t, "nosniff", res.Header.Get("X-Content-Type-Options"))
-	assert.Equal(t, "text/html; charset=utf-8", res.Header.Get("Content-Type"))
+	assert.Equal(t, "*/*", res.Header.Get("Content-Type"))
 }
 
 func TestAppsChromiumRunsAnUploadOnlyWithAPresetType(t *testing.T) {
