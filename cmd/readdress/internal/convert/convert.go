@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"regexp"
 
 	"go.yaml.in/yaml/v3"
 
@@ -110,7 +111,7 @@ func appendYAML(dst []byte, v any) ([]byte, error) {
 		return nil, err
 	}
 	var root yaml.Node
-	if err := yaml.Unmarshal(text, &root); err != nil {
+	if err := yaml.Unmarshal(escapeControls(text), &root); err != nil {
 		return nil, err
 	}
 	unstyle(&root)
@@ -121,6 +122,13 @@ func appendYAML(dst []byte, v any) ([]byte, error) {
 		return nil, err
 	}
 	return appendDocuments(dst, b.Bytes()), nil
+}
+
+// rawControl matches the characters that JSON has as they are, but that YAML refuses or takes for a line break.
+var rawControl = regexp.MustCompile(`[\x{7F}-\x{9F}\x{FEFF}\x{FFFE}\x{FFFF}]`)
+
+func escapeControls(text []byte) []byte {
+	return rawControl.ReplaceAllFunc(text, func(raw []byte) []byte { return fmt.Appendf(nil, `\u%04x`, bytes.Runes(raw)[0]) })
 }
 
 func appendDocuments(dst, documents []byte) []byte {
