@@ -232,6 +232,9 @@ func (c *Case) compare(x *engine.Explanation) []Difference {
 		want, got := shares(c.Backends), backends(x, c.Backends)
 		expect("backends", want, got, want == got)
 	}
+	if b := c.unserved(x); b != nil && list == nil && c.Status == 0 {
+		expect("backend", b.Name, fmt.Sprintf("%d from the proxy in its place", b.Status), false)
+	}
 	if c.Redirect != "" {
 		got := fmt.Sprintf("%d %s", x.Status, x.Location)
 		if x.Location == "" {
@@ -242,9 +245,24 @@ func (c *Case) compare(x *engine.Explanation) []Difference {
 	return append(list, c.compareOwnAnswer(x)...)
 }
 
+// unserved returns a backend that c expects, but whose share the proxy answers itself, or nil.
+func (c *Case) unserved(x *engine.Explanation) *engine.Backend {
+	for i := range x.Backends {
+		b := &x.Backends[i]
+		isExpected := c.Backend != "" && b.Name == x.Picked || len(c.Backends) > 0 && b.Weight > 0
+		if isExpected && b.Status != 0 {
+			return b
+		}
+	}
+	return nil
+}
+
 // compareOwnAnswer checks status and error. They may describe what an admitted request gets, as the
 // other expectations do, or the refusal of a guard.
 func (c *Case) compareOwnAnswer(x *engine.Explanation) []Difference {
+	if b := c.unserved(x); b != nil && c.compareStatus(b.Status, b.Error, "") == nil {
+		return nil
+	}
 	admitted := c.compareStatus(x.Status, x.Error, Outcome(x))
 	_, entry := x.Routed()
 	if len(admitted) == 0 || entry == nil {

@@ -42,6 +42,8 @@ spec:
     backendRefs: [{name: z}]
   - matches: [{path: {value: /neither}}]
     backendRefs: [{name: z}, {name: w}]
+  - matches: [{path: {value: /partly}}]
+    backendRefs: [{name: x, port: 80}, {name: z}]
 `
 
 // run runs a table of one case and returns what does not hold.
@@ -91,6 +93,11 @@ func TestExpectations(t *testing.T) {
 		{"{request: 'http://h/moved', url: 'http://h/moved'}", "url"},
 		{"{request: 'http://h/a', redirect: '301 https://h/a'}", "redirect"},
 		{"{request: 'http://h/nobody', status: 500}", ""},
+		{"{request: 'http://h/nobody', backend: z}", "backend"},
+		{"{request: 'http://h/nobody', backend: z, status: 500}", ""},
+		{"{request: 'http://h/partly', backends: {x: 50, z: 50}}", "backend"},
+		{"{request: 'http://h/partly', backends: {x: 50, z: 50}, status: 500}", ""},
+		{"{request: 'http://h/partly', backends: {x: 50, z: 50}, status: 503}", "status"},
 		{"{request: 'http://h/neither', status: 500, error: 'no endpoint'}", "error"},
 		{"{request: 'http://h/neither', status: 500}", ""},
 		{"{request: 'http://h/neither', url: 'http://h/neither'}", "url"},
