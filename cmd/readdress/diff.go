@@ -150,9 +150,6 @@ func (c *comparison) finish(n int) error {
 		c.parts.AddUnread(c.names[i], objects)
 	}
 	c.Result = c.parts.Total()
-	if !c.converted { // a conversion has no place for the sources of the first side
-		c.Gaps = append(c.Gaps, diff.CompareSources(c.sides[0], c.sides[1])...)
-	}
 	return nil
 }
 

@@ -40,7 +40,7 @@
 // as manifest-unreadable. A file that is named on the command line must be readable. Beside
 // a HelmRelease or an Argo CD Application, a missing Service is only a note, and lint says
 // on standard error if it has checked no route. diff and convert need every route, so they
-// exit with 2 if a skipped file, template or patch may affect one.
+// exit with 2 if a skipped file, a template or a kustomization may affect one.
 //
 // Files of rules and entries are recognised by their content, and may be UTF-8 or UTF-16.
 // Like manifests, they are limited to 256 MiB. Entries are numbered from 0.
@@ -90,7 +90,7 @@
 // unless its kind is never read. An unreadable file that looks like a routing object fails
 // the table. A table names a file of entries under "manifests". Every failure is listed, but
 // only the first 100 get their causes and, with -v, their traces. The expectations backend and
-// backends pass even if that backend answers 500, which lint reports.
+// backends fail if the proxy answers in place of such a backend, unless the case expects that status.
 //
 // # Diff
 //
@@ -138,43 +138,29 @@
 //     needs -harmless.
 //   - A ConfigMap, Secret, Middleware or Service counts if a route or an object that counts names
 //     it, as a controller's flag or valuesFrom does. A Service with an outside address and no route
-//     always counts, and so does any Middleware or Service beside a kustomization that takes routes
-//     from elsewhere. If those are not among the files, any ReferenceGrant counts too.
+//     always counts.
+//   - Beside a HelmRelease, a HelmChart or a file with "values" in its path, every Service, Secret,
+//     ConfigMap, Middleware, class and ReferenceGrant counts. So does that file and, beside a release,
+//     every YAML or JSON file without objects.
 //   - The values of an unread object look like routes below a key that has ingress, route or gateway
-//     in its name, unless they are below image or in a NetworkPolicy. What they name counts, whether
-//     or not they change. So does a ReferenceGrant whose from names the namespace to which the object
-//     deploys: its destination.namespace, its targetNamespace, or else its own. An Application that
-//     names none may deploy to any, and so may an object whose namespace is missing or a variable.
-//     Values that enabled: false turns off need no grant. The default IngressClass counts if the
-//     values of an ingress name no class.
-//   - Values are also searched in valuesFrom, in the valuesSecrets and HelmChartConfig of k3s, in the
-//     patches and generators of kustomizations, and in the files that a release names or that have
-//     "values" in their path. Such a file has to end in .yaml, .yml or .json. Unless a release names
-//     it by its path, it may be for any namespace. A change to the file itself does not prevent a proof.
-//     If the changed values look like routes, the proof names the file among its assumptions.
-//   - For this, an object has each name and namespace that it gets from an overlay, a component, a
-//     transformer, a Flux Kustomization or an Application. If the path of the last two is not in the
-//     folder, they may be for any object. A patch or a replacement that sets a destination may be for
-//     any release. A ReferenceGrant also counts if an HTTPRoute would need it in such a namespace.
+//     in its name, unless they are below image or in a NetworkPolicy. What they name counts, and so do
+//     all IngressClasses and ReferenceGrants.
+//   - A route that another shadows counts as a whole, and so does a host's second certificate, unless
+//     both objects have a creationTimestamp.
 //   - A Namespace counts by its annotations, by the labels that a selector asks for, and if it is
 //     removed while objects remain in it.
-//   - Any other kind always counts, and so does a kustomize patch for it. Examples are HelmRelease,
-//     Application, a Flux Kustomization, Certificate, SealedSecret and NetworkPolicy.
+//   - Any other kind always counts. Examples are HelmRelease, Certificate, SealedSecret and NetworkPolicy.
 //   - An object that Kubernetes would reject counts if it changes. diff finds what lint does, and
 //     invalid names and labels, but it is no substitute for kubectl apply --dry-run=server.
 //   - The name of a listener, a rule, or a Service port that a route uses counts if another object
 //     has it in sectionName. That of a port also counts by the protocol that Istio takes from its
 //     beginning, as in grpc-orders.
 //   - The labels of a route or of a workload's pods count if the selector of a policy or a
-//     controller's flag may ask for them, also where a kustomization sets them.
+//     controller's flag may ask for them.
 //
-// A kustomization counts if the sides differ in a field whose effect is unknown, in namespace,
-// namePrefix, nameSuffix, generatorOptions or a generator's options, or in what resources leaves out
-// or takes from elsewhere. An item of vars counts if an object that is read or that counts uses it, and
-// also beside helmCharts or a resource that is not in the folder. What a variable or a replacement copies
-// counts with it. The labels and annotations that a kustomization adds count as they do on an object.
-// Labels that it adds to the selector of a Service count if that Service's pods are not in the files.
-// A patch with a target counts for all objects of the target's kind and name, whichever name it has itself.
+// Beside a kustomization that does more than list the files below it, a Chart.yaml, a Flux Kustomization or
+// an Application of Argo CD, everything counts: all files of two folders but those of Git, or all objects of
+// two files or pipes. No exemption changes that.
 //
 // A controller's installation is recognised by its names, namespace, labels, chart, image and
 // flags, and includes what selects, scales, limits or authorizes its pods. All of it counts, even a
@@ -193,8 +179,7 @@
 //   - a controller's annotations, source ranges, and whole manifests of routes or Middlewares that
 //     are embedded in the object, as well as the objects that they name;
 //   - the object's values that look like routes, the namespace to which it deploys them, and what
-//     they name or need;
-//   - the postBuild of a Flux Kustomization, if a route has a variable.
+//     they name.
 //
 // Some annotations need no flag: readdress/ignore, those without a prefix, and those of kubectl,
 // Helm, Argo, Flux, Rancher and Prometheus, with their subdomains. Among those, the ones that

@@ -96,6 +96,9 @@ func TestRepository(t *testing.T) {
 			"b/kustomization.yaml": "resources: [i.yaml]", "b/i.yaml": edited(apiIngress, "host: shop.example", "host: CHANGEME"),
 		}
 	}
+	twice := func(second string) tree {
+		return tree{"a/kustomization.yaml": "resources: [i.yaml]", "a/i.yaml": apiIngress, "b/kustomization.yaml": second, "b/i.yaml": apiIngress}
+	}
 	of := func(name, class string) string {
 		return edited(apiIngress, "name: api", "name: "+name, "nginx", class)
 	}
@@ -104,57 +107,57 @@ func TestRepository(t *testing.T) {
 		faults, says string
 		incomplete   bool // so diff and convert refuse
 	}{
-		"broken bystander":        {tree{"a.yaml": "kind: Job\nspec: [\n  kind: Ingress"}, "", "seems to have no routes", false},
-		"broken kind":             {tree{"a.yaml": "apiVersion: v1\nkind: ["}, "", "seems to have no routes", false},
-		"broken kind of route":    {tree{"a.yaml": "apiVersion: networking.k8s.io/v1\nkind: ["}, unreadable, "not YAML", true},
-		"binary":                  {tree{"a.yaml": "\x00GITCRYPT\xff"}, "", "a.yaml", false},
-		"no kind":                 {tree{"a.yaml": "apiVersion: v1\nmetadata: {name: a}", "b.yaml": "a: b\n---\nkind: Job"}, "", "b.yaml", false},
-		"broken Ingress":          {tree{"a.yaml": apiIngress + "]"}, unreadable, "not YAML", true},
-		"broken JSON list":        {tree{"a.json": `{"kind":"List","items":[{"kind":"Ingress"`}, unreadable, "not JSON", true},
-		"broken ConfigMap":        {tree{"a.yaml": "kind: ConfigMap\nmetadata: {name: ingress-nginx-controller"}, unreadable, "", true},
-		"chart":                   {tree{"c d/Chart.yaml": "name: c", "c d/templates/a.yaml": template, "c d/templates/b/c.yaml": template}, unrendered, "helm template 'c d'", true},
-		"chart of jobs":           {tree{"c/Chart.yaml": "name: c", "c/templates/a.yaml": "kind: Job\nmetadata: {{ .a }}"}, "", "helm template c", false},
-		"lone template":           {tree{"a.yaml": template}, unrendered, "helm template", true},
-		"valid template":          {tree{"a.yaml": edited(apiIngress, "shop.example", "{{ .Values.host }}")}, unrendered, "helm template", false},
-		"variables":               {tree{"a.yaml": edited(apiIngress, "host: shop.example", "host: ${zone}", "name: api", "name: '${APP}'")}, unrendered, "flux envsubst", false},
-		"variable in a list":      {tree{"a.yaml": edited(apiRoute, "example", "${ZONE}")}, unrendered, "flux envsubst", true},
-		"variable port":           {tree{"a.yaml": edited(apiIngress, "80", "'${PORT:=80}'")}, unrendered, "flux envsubst", false},
-		"variable and typo":       {tree{"a.yaml": edited(apiIngress, "host: shop.example", "host: ${ZONE}", "team", nginxKey+"typo")}, "warning nginx-unknown, " + unrendered, "", false},
-		"variable of nginx":       {tree{"a.yaml": edited(apiIngress, "team: shop", nginxKey+"rewrite-target: /${arg_a}", "shop", "b")}, "error nginx-variable", "", false},
-		"encrypted Secret":        {tree{"a.yaml": "kind: ENC[x]\n" + sops}, "", "sops --decrypt a.yaml", false},
-		"encrypted Ingress":       {tree{"a.yaml": edited(apiIngress, "kind: Ingress", "kind: ENC[x]") + sops}, unrendered, "sops --decrypt", true},
-		"patch":                   {tree{"o/kustomization.yaml": "patches: [{path: p.yaml}]", "o/p.yaml": "kind: Ingress\nmetadata: {name: web}"}, unrendered, "kubectl kustomize o", true},
-		"inline patch":            {tree{"kustomization.yaml": "patches: [{target: {kind: Ingress}, patch: '[{op: remove}]'}]"}, unrendered, "", true},
-		"common guard":            {tree{"kustomization.yaml": "commonAnnotations: {konghq.com/plugins: login}"}, unrendered, "", true},
-		"replacement":             {tree{"kustomization.yaml": "replacements: [{targets: [{select: {kind: Ingress}}]}]"}, unrendered, "", true},
-		"patch by name":           {tree{"kustomization.yaml": "patches: [{target: {name: web}, path: ../p.yaml}]"}, unrendered, "", true},
-		"patch of a job":          {tree{"kustomization.yaml": "patches: [{target: {kind: Job}, patch: '[{op: remove}]'}]"}, "", "", false},
-		"namespace":               {tree{"o/kustomization.yaml": "namespace: store\nresources: [../b, .]", "b/kustomization.yaml": "resources: [r.yaml]", "b/r.yaml": inStore}, unrendered, "kubectl kustomize o", false},
-		"namespace and typo":      {tree{"kustomization.yaml": "namespace: store\nresources: [a.yaml, s.yaml]", "a.yaml": apiIngress, "s.yaml": service}, "error unknown-service", "kubectl kustomize", false},
-		"host of an overlay":      {overlay("api"), unrendered, "kubectl kustomize o", true},
-		"host of no overlay":      {overlay("other"), "warning manifest-field, " + unrendered, "", true},
-		"kustomize variable":      {tree{"kustomization.yaml": "resources: [a.yaml]\nvars: [{name: A}]", "a.yaml": edited(apiIngress, "shop.example", "$(A)")}, unrendered, "", false},
-		"variable listener":       {tree{"a.yaml": apiRoute, "b.yaml": gateway}, unrendered, "flux envsubst", false},
-		"other listener":          {tree{"a.yaml": apiRoute, "b.yaml": edited(gateway, "${ZONE}", "test")}, "error gateway-parent", "", false},
-		"two clusters":            {tree{"a/i.yaml": apiIngress, "b/i.yaml": apiIngress}, "error manifest-duplicate", "separately", false},
-		"removed version":         {tree{"a.yaml": edited(apiIngress, "/v1", "/v1beta1")}, "", "1.22", false},
-		"refused robots":          {tree{"a.yaml": edited(apiIngress, "team: shop", nginxKey+"configuration-snippet: 'if ($http_user_agent ~ bot) { return 403; }'")}, "", "", false},
-		"two overlays":            {tree{"a/kustomization.yaml": "resources: [i.yaml]", "a/i.yaml": apiIngress, "b/kustomization.yaml": "resources: [i.yaml]", "b/i.yaml": apiIngress}, unrendered, "", false},
-		"duplicates":              {tree{"a.yaml": release, "b.yaml": release, "c.yaml": apiIngress, "d.yaml": apiIngress}, "error manifest-duplicate", "", false},
-		"Service of two clusters": {tree{"a/s.yaml": service, "b/s.yaml": edited(service, "web}", "web, labels: {a: b}}")}, "", "already defined", false},
-		"Services that differ":    {tree{"a/s.yaml": service, "b/s.yaml": edited(service, "80", "81")}, "error manifest-duplicate", "", false},
-		"class of two clusters":   {tree{"a/c.yaml": "kind: IngressClass\nmetadata: {name: a}", "b/c.yaml": "kind: IngressClass\nmetadata: {name: a}"}, "", "already defined", false},
-		"passthrough":             {tree{"a.yaml": edited(apiIngress, "shop.example", "a.example", "team: shop", nginxKey+"ssl-passthrough: 'true'"), "b.yaml": edited(apiIngress, "  name: api", "  name: b")}, "error nginx-access", "", false},
-		"Service of a chart":      {tree{"a.yaml": release, "b.yaml": service, "c.yaml": apiIngress}, "", "may provide it", false},
-		"redirect":                {tree{"a.yaml": service, "b.yaml": edited(apiIngress, "team: shop", nginxKey+"permanent-redirect: https://b.example$request_uri")}, "", "forwards no request", false},
-		"tuning":                  {tree{"a.yaml": policy + "tls: {minVersion: '1.3'}"}, "", "", false},
-		"client certificates":     {tree{"a.yaml": policy + "tls: {clientValidation: {}}"}, "error guard-lost, warning manifest-guard", "", false},
-		"two Gateways":            {tree{"a.yaml": edited(apiRoute, "shop", "b"), "b.yaml": edited(apiRoute, "shop", "b", "name: api", "name: b", "edge", "lan")}, "", "one proxy serves both", false},
-		"two classes":             {tree{"a.yaml": of("a", "kong"), "b.yaml": of("b", "traefik")}, "", "one proxy serves both", false},
-		"two of one class":        {tree{"a.yaml": of("a", "kong"), "b.yaml": of("b", "traefik"), "c.yaml": of("c", "traefik")}, "warning shadowed", "b.yaml:14", false},
-		"one controller":          {tree{"a.yaml": of("a", "")}, "", "dialect nginx is assumed", false},
-		"two controllers":         {tree{"a.yaml": of("a", ""), "b.yaml": edited(of("b", "kong"), "shop", "b")}, "", "dialect haproxy is assumed", false},
-		"guard of no class":       {tree{"a.yaml": edited(of("a", ""), "team: shop", "ingress.kubernetes.io/allow-list: 10.0.0.0/8")}, "error haproxy-access", "", false},
+		"broken bystander":         {tree{"a.yaml": "kind: Job\nspec: [\n  kind: Ingress"}, "", "seems to have no routes", false},
+		"broken kind":              {tree{"a.yaml": "apiVersion: v1\nkind: ["}, "", "seems to have no routes", false},
+		"broken kind of route":     {tree{"a.yaml": "apiVersion: networking.k8s.io/v1\nkind: ["}, unreadable, "not YAML", true},
+		"binary":                   {tree{"a.yaml": "\x00GITCRYPT\xff"}, "", "a.yaml", false},
+		"no kind":                  {tree{"a.yaml": "apiVersion: v1\nmetadata: {name: a}", "b.yaml": "a: b\n---\nkind: Job"}, "", "b.yaml", false},
+		"broken Ingress":           {tree{"a.yaml": apiIngress + "]"}, unreadable, "not YAML", true},
+		"broken JSON list":         {tree{"a.json": `{"kind":"List","items":[{"kind":"Ingress"`}, unreadable, "not JSON", true},
+		"broken ConfigMap":         {tree{"a.yaml": "kind: ConfigMap\nmetadata: {name: ingress-nginx-controller"}, unreadable, "", true},
+		"chart":                    {tree{"c d/Chart.yaml": "name: c", "c d/templates/a.yaml": template, "c d/templates/b/c.yaml": template}, unrendered, "helm template 'c d'", true},
+		"chart of jobs":            {tree{"c/Chart.yaml": "name: c", "c/templates/a.yaml": "kind: Job\nmetadata: {{ .a }}"}, "", "helm template c", false},
+		"lone template":            {tree{"a.yaml": template}, unrendered, "helm template", true},
+		"valid template":           {tree{"a.yaml": edited(apiIngress, "shop.example", "{{ .Values.host }}")}, unrendered, "helm template", false},
+		"variables":                {tree{"a.yaml": edited(apiIngress, "host: shop.example", "host: ${zone}", "name: api", "name: '${APP}'")}, unrendered, "flux envsubst", false},
+		"variable in a list":       {tree{"a.yaml": edited(apiRoute, "example", "${ZONE}")}, unrendered, "flux envsubst", true},
+		"variable port":            {tree{"a.yaml": edited(apiIngress, "80", "'${PORT:=80}'")}, unrendered, "flux envsubst", false},
+		"variable and typo":        {tree{"a.yaml": edited(apiIngress, "host: shop.example", "host: ${ZONE}", "team", nginxKey+"typo")}, "warning nginx-unknown, " + unrendered, "", false},
+		"variable of nginx":        {tree{"a.yaml": edited(apiIngress, "team: shop", nginxKey+"rewrite-target: /${arg_a}", "shop", "b")}, "error nginx-variable", "", false},
+		"encrypted Secret":         {tree{"a.yaml": "kind: ENC[x]\n" + sops}, "", "sops --decrypt a.yaml", false},
+		"encrypted Ingress":        {tree{"a.yaml": edited(apiIngress, "kind: Ingress", "kind: ENC[x]") + sops}, unrendered, "sops --decrypt", true},
+		"patch":                    {tree{"o/kustomization.yaml": "patches: [{path: p.yaml}]", "o/p.yaml": "kind: Ingress\nmetadata: {name: web}"}, unrendered, "kubectl kustomize o", true},
+		"inline patch":             {tree{"kustomization.yaml": "patches: [{target: {kind: Ingress}, patch: '[{op: remove}]'}]"}, unrendered, "", true},
+		"common guard":             {tree{"kustomization.yaml": "commonAnnotations: {konghq.com/plugins: login}"}, unrendered, "", true},
+		"replacement":              {tree{"kustomization.yaml": "replacements: [{targets: [{select: {kind: Ingress}}]}]"}, unrendered, "", true},
+		"patch by name":            {tree{"kustomization.yaml": "patches: [{target: {name: web}, path: ../p.yaml}]"}, unrendered, "", true},
+		"patch of a job":           {tree{"kustomization.yaml": "patches: [{target: {kind: Job}, patch: '[{op: remove}]'}]"}, unrendered, "", true},
+		"namespace":                {tree{"o/kustomization.yaml": "namespace: store\nresources: [../b, .]", "b/kustomization.yaml": "resources: [r.yaml]", "b/r.yaml": inStore}, unrendered, "kubectl kustomize o", false},
+		"namespace and typo":       {tree{"kustomization.yaml": "namespace: store\nresources: [a.yaml, s.yaml]", "a.yaml": apiIngress, "s.yaml": service}, unrendered, "kubectl kustomize", false},
+		"host of an overlay":       {overlay("api"), unrendered, "kubectl kustomize o", true},
+		"kustomize variable":       {tree{"kustomization.yaml": "resources: [a.yaml]\nvars: [{name: A}]", "a.yaml": edited(apiIngress, "shop.example", "$(A)")}, unrendered, "", true},
+		"variable listener":        {tree{"a.yaml": apiRoute, "b.yaml": gateway}, unrendered, "flux envsubst", false},
+		"other listener":           {tree{"a.yaml": apiRoute, "b.yaml": edited(gateway, "${ZONE}", "test")}, "error gateway-parent", "", false},
+		"two clusters":             {tree{"a/i.yaml": apiIngress, "b/i.yaml": apiIngress}, "error manifest-duplicate", "separately", false},
+		"removed version":          {tree{"a.yaml": edited(apiIngress, "/v1", "/v1beta1")}, "", "1.22", false},
+		"refused robots":           {tree{"a.yaml": edited(apiIngress, "team: shop", nginxKey+"configuration-snippet: 'if ($http_user_agent ~ bot) { return 403; }'")}, "", "", false},
+		"two overlays":             {twice("resources: [i.yaml]\nnamespace: b"), unrendered, "", false},
+		"two plain kustomizations": {twice("resources: [i.yaml]"), "error manifest-duplicate", "", false},
+		"duplicates":               {tree{"a.yaml": release, "b.yaml": release, "c.yaml": apiIngress, "d.yaml": apiIngress}, "error manifest-duplicate", "", false},
+		"Service of two clusters":  {tree{"a/s.yaml": service, "b/s.yaml": edited(service, "web}", "web, labels: {a: b}}")}, "", "already defined", false},
+		"Services that differ":     {tree{"a/s.yaml": service, "b/s.yaml": edited(service, "80", "81")}, "error manifest-duplicate", "", false},
+		"class of two clusters":    {tree{"a/c.yaml": "kind: IngressClass\nmetadata: {name: a}", "b/c.yaml": "kind: IngressClass\nmetadata: {name: a}"}, "", "already defined", false},
+		"passthrough":              {tree{"a.yaml": edited(apiIngress, "shop.example", "a.example", "team: shop", nginxKey+"ssl-passthrough: 'true'"), "b.yaml": edited(apiIngress, "  name: api", "  name: b")}, "error nginx-access", "", false},
+		"Service of a chart":       {tree{"a.yaml": release, "b.yaml": service, "c.yaml": apiIngress}, "", "may provide it", false},
+		"redirect":                 {tree{"a.yaml": service, "b.yaml": edited(apiIngress, "team: shop", nginxKey+"permanent-redirect: https://b.example$request_uri")}, "", "forwards no request", false},
+		"tuning":                   {tree{"a.yaml": policy + "tls: {minVersion: '1.3'}"}, "", "", false},
+		"client certificates":      {tree{"a.yaml": policy + "tls: {clientValidation: {}}"}, "error guard-lost, warning manifest-guard", "", false},
+		"two Gateways":             {tree{"a.yaml": edited(apiRoute, "shop", "b"), "b.yaml": edited(apiRoute, "shop", "b", "name: api", "name: b", "edge", "lan")}, "", "one proxy serves both", false},
+		"two classes":              {tree{"a.yaml": of("a", "kong"), "b.yaml": of("b", "traefik")}, "", "one proxy serves both", false},
+		"two of one class":         {tree{"a.yaml": of("a", "kong"), "b.yaml": of("b", "traefik"), "c.yaml": of("c", "traefik")}, "warning shadowed", "b.yaml:14", false},
+		"one controller":           {tree{"a.yaml": of("a", "")}, "", "dialect nginx is assumed", false},
+		"two controllers":          {tree{"a.yaml": of("a", ""), "b.yaml": edited(of("b", "kong"), "shop", "b")}, "", "dialect haproxy is assumed", false},
+		"guard of no class":        {tree{"a.yaml": edited(of("a", ""), "team: shop", "ingress.kubernetes.io/allow-list: 10.0.0.0/8")}, "error haproxy-access", "", false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			enterRepository(t, tt.files)
@@ -367,48 +370,5 @@ func TestClassesOfGKEReadNoAllowList(t *testing.T) {
 		exit, out := runInProcess("lint -keep-controller a.yaml")
 		assert.Equal(t, exitFound, exit, out)
 		assert.Contains(t, out, "keeps nobody out", class)
-	}
-}
-
-func TestUnknownFieldsOfKustomizationsAreCompared(t *testing.T) {
-	const (
-		plugin = "apiVersion: example.com/v1\nkind: Plugin\nmetadata: {name: a}\nvalues: values.txt\n"
-		labels = "{apiVersion: builtin, kind: LabelTransformer, metadata: {name: a}, labels: {a: b}, fieldSpecs: [{path: metadata/labels}]}"
-	)
-	for _, tt := range []struct {
-		before, after string
-		proved        bool
-	}{
-		{"future: {a: 1, b: x}", "future:\n  b: 'x' # the same\n  a: 1", true},
-		{"future: {a: 1}", "future: {a: 2}", false},
-		{"future: {a: 1}", "", false},
-		{"", "generators: [plugins/same.yaml]", false},
-		{"transformers: [plugins/same.yaml]", "transformers: [plugins/same.yaml]", true},
-		{"transformers: [plugins/other.yaml]", "transformers: [plugins/other.yaml]", false},
-		{"generators: [plugins/other.yaml]", "generators: [plugins/other.yaml]", false},
-		{"components: ['https://git.example/c?ref=1']", "components: ['https://git.example/c?ref=2']", false},
-		{"secretGenerator: [{name: shop, files: [a=values.txt]}]", "secretGenerator: [{name: shop, files: [a=values.txt]}]", false},
-		{"secretGenerator: [{name: app, files: [a=values.txt]}]", "secretGenerator: [{name: app, files: [a=values.txt]}]", true},
-		{"transformers: ['" + labels + "']", "images: [{name: app, newTag: '2'}]", true},
-	} {
-		files := tree{}
-		for side, fields := range map[string]string{"before": tt.before, "after": tt.after} {
-			files[side+"/kustomization.yaml"] = "resources: [api.yaml]\n" + fields
-			files[side+"/api.yaml"] = apiIngress
-			files[side+"/plugins/same.yaml"] = edited(plugin, "values.txt", "none")
-			files[side+"/plugins/other.yaml"] = plugin
-			files[side+"/values.txt"] = side
-		}
-		inFolder(t, files)
-		exit, out := runInProcess("diff -require-proof before after")
-		assert.Equal(t, tt.proved, exit == exitOK, "%+v: %s", tt, out)
-		assert.Equal(t, !tt.proved, strings.Contains(out, "the sides differ in"), "%+v: %s", tt, out)
-		for _, line := range []string{"diff before after", "lint before"} {
-			exit, out = runInProcess(line)
-			assert.Equal(t, exitOK, exit, "%+v: %s", tt, out)
-		}
-		if strings.HasPrefix(tt.before, "future") {
-			assert.Contains(t, assertFaults(t, "", "before"), "its effect on routes is not known")
-		}
 	}
 }

@@ -246,38 +246,6 @@ func alternative(text string, i int) string {
 	return text
 }
 
-func TestKustomizationsBesideAnUnchangedRoute(t *testing.T) {
-	const all = "apiVersion: kustomize.config.k8s.io/v1beta1\nkind: Kustomization\nresources: [secret.yaml, shop.yaml, wiki.yaml]\n"
-	route := edited(obstacles["an IngressRoute"], "HOST", "wiki.example", "routes:", "tls: {secretName: cert}, routes:")
-	policy := manifest("gateway.envoyproxy.io/v1alpha1", "SecurityPolicy", "a", "spec: {targetRef: {}, basicAuth: {users: {name: users}}}")
-	login := hostedIngress("admin", "nginx", "admin.example", "/", "N@auth-type: basic, N@auth-secret: staff")
-	folder := func(kustomization, secret string) string {
-		dir := t.TempDir()
-		writeLines(t, dir, "secret.yaml", manifest("v1", "Secret", "ert", "data: {a: "+secret+"}"))
-		writeLines(t, dir, "shop.yaml", hostedIngress("shop", "nginx", "shop.example", "/", ""), workload("shop", "shop"))
-		writeLines(t, dir, "wiki.yaml", route, policy, login)
-		writeLines(t, dir, "kustomization.yaml", kustomization)
-		return dir
-	}
-	for _, c := range []struct {
-		text, secret string
-		want         int
-	}{
-		{all + "images: [{name: shop, newTag: «a¦b»}]", "Yg==", 0},
-		{all + "namePrefix: c", "Yg==", 1}, // the Secret becomes that of the route
-		{all + "secretGenerator: [{name: cert, literals: [tls.crt=«a¦b»]}]", "YQ==", 1},
-		{all + "secretGenerator: [{name: users, literals: [auth=«a¦b»]}]", "YQ==", 1},
-		{all + "patches: [{target: {kind: SecurityPolicy}, patch: '[{op: add, path: /spec/x, value: «1¦2»}]'}]", "YQ==", 1},
-		{all + "patches: [{patch: '{kind: SecurityPolicy, metadata: {name: a}, spec: {x: «1¦2»}}'}]", "YQ==", 1},
-		{all + "patches: [{patch: '{kind: Secret, metadata: {name: staff}, stringData: {auth: «a¦b»}}'}]", "YQ==", 1},
-		{edited(all, ", wiki.yaml", "«, wiki.yaml¦»"), "YQ==", 1},
-	} {
-		a, b := folder(alternative(c.text, 0), "YQ=="), folder(alternative(c.text, 1), c.secret)
-		exit, output := runInProcess("diff -require-proof " + a + " " + b)
-		assert.Equal(t, c.want, exit, "%s\n%s", c.text, output)
-	}
-}
-
 // The reference knows which hosts each object was made for, and tries them with example names.
 func TestHeavyOnlyChangesElsewhereAreProved(t *testing.T) {
 	hosts := []string{"a.example", "b.example", "c.example", "x.a.example", "*.a.example", "*.example", "a.test", "b.test", "c.test", ""}
@@ -338,15 +306,18 @@ func TestHarmlessChangesMeetNoRoute(t *testing.T) {
 	}
 }
 
-func TestAProofIsAboutOurReadingOfAMergeKey(t *testing.T) {
+func TestAMergedValueThatOnlyKubectlLetsWinPreventsAProof(t *testing.T) {
 	file := func(path string) string {
 		dir := t.TempDir()
 		writeLines(t, dir, "web.yaml", "apiVersion: networking.k8s.io/v1\nkind: Ingress\nmetadata: {name: web}\nspec: {rules: [{host: a.example, http: {paths: "+
 			"[&api {path: /api, pathType: Prefix, backend: {service: {name: web, port: {number: 80}}}}, "+path+"]}}]}")
 		return dir
 	}
-	exit, output := runInProcess("diff -require-proof " + file("{<<: *api, path: /graphql}") + " " + file("{path: /graphql, <<: *api}"))
-	assert.Zero(t, exit, output)
+	const agreed, disputed = "{<<: *api, path: /graphql}", "{path: /graphql, <<: *api}"
+	for sides, want := range map[[2]string]int{{agreed, disputed}: 1, {disputed, agreed}: 1, {disputed, "{path: '/graphql', <<: *api}"}: 0} {
+		exit, output := runInProcess("diff -require-proof " + file(sides[0]) + " " + file(sides[1]))
+		assert.Equal(t, want, exit, output)
+	}
 }
 
 func TestALabelWithoutAColonFailsNoCommand(t *testing.T) {

@@ -72,26 +72,6 @@ func IsPartial(err error) bool {
 	return ok
 }
 
-// Unknown is the cause of a note about a part of a source whose effect is not known. Two
-// sources can only be equal if they have the same such parts, in the same order.
-type Unknown struct {
-	Dir, Field string // of a kustomization, from the folder that was read
-	Digest     string // of the part, and of the files that it names
-	// Target is set if the part only changes these objects, from which no route is read. Its
-	// kind and name are those of a selector, so each can be an expression or empty.
-	Target Ref
-}
-
-// These are the kinds of a Target that is no object.
-const (
-	Image      = "image"      // its name is that of a container image
-	Label      = "label"      // its name is the key of a label that objects get
-	Annotation = "annotation" // likewise
-	Selector   = "selector"   // it has no name, and stands for the selectors of all Services and the labels of their pods
-)
-
-func (e *Unknown) Error() string { return "the effect of " + e.Field + " is not known" }
-
 // Backend says why a backend does not resolve, apart from what then happens to its requests.
 type Backend struct {
 	Fault  string

@@ -36,6 +36,9 @@ type Override struct {
 	sent  *Node
 }
 
+// Sent returns the value that kubectl sends.
+func (o *Override) Sent() *Node { return o.sent }
+
 // Override returns the one for a member of n, or nil.
 func (f *File) Override(n *Node, name string) *Override {
 	return f.overrides[member{n.collection, name}]

@@ -10,16 +10,7 @@ import (
 // A Document is an object as its file has it.
 type Document[Object any] struct {
 	Object *Object
-	Listed bool // by a kustomization
-	Moved  bool // it may get another namespace before it reaches a cluster
-	// Destination is the namespace that kustomizations give it, or "" if they set none or several.
-	Destination string
-	// Namespaces are all that it has in the output of kustomizations. They are nil if one is not known.
-	Namespaces []string
-	NewNames   []string // that kustomizations give it
-	// Dirs returns the directory of its file, and those of the kustomizations that include it. It is nil
-	// unless the file was found in a folder, to which they are relative.
-	Dirs func() []string
+	Moved  bool // it names no namespace, so it may get any before it reaches a cluster
 
 	file       *document.File
 	start, end document.Position // end is zero for the last object of the file

@@ -25,25 +25,18 @@ func TestRecordOfAFolder(t *testing.T) {
 	}, "."))
 	record := survey.Of(set)
 
-	type facts struct {
-		text                   string
-		listed, moved, renamed bool
-	}
-	var got []facts
+	var texts []string
 	for _, d := range record.Documents {
-		got = append(got, facts{d.Text(), d.Listed, d.Moved, d.NewNames != nil})
+		texts = append(texts, d.Text())
 	}
-	assert.Equal(t, []facts{{service, true, true, true}, {broken, true, true, true}, {}}, got)
+	assert.Equal(t, []string{service, broken, ""}, texts)
 
 	require.Len(t, record.Unused, 1)
 	assert.NotNil(t, record.Unused[0]().JSON)
 	assert.Nil(t, record.Documents[1].Object.JSON, "the digest belongs to a copy")
 
-	var fields []string
-	for _, d := range record.Departures {
-		fields = append(fields, d.Field)
-	}
-	assert.ElementsMatch(t, []string{"resources", "namePrefix"}, fields)
+	assert.Equal(t, "kustomization.yaml", record.Folder.Unrendered)
+	assert.Equal(t, []string{"a.yaml", "b.yaml", "kustomization.yaml"}, record.Folder.Files())
 	assert.Zero(t, *survey.Of(new(manifests.Set)), "each Set has a Record of its own")
 }
 

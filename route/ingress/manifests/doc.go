@@ -50,11 +50,11 @@
 // one sets the field Survey, and passes each problem through [Set.Attribute]. Nothing is
 // ever rendered.
 //
-// The patches, transformers and replacements of a kustomization are judged by what they
-// touch. One that may change a route is a warning. A transformer or replacement that only
-// sets labels, images or the fields of workloads is not reported. Whatever else may have an
-// effect is a note: a plugin, a remote component, a generated Secret that a route names, or
-// a field that this package does not know.
+// A kustomization is judged by the names of its fields. It is not reported if it lists exactly
+// the manifests and kustomizations below it. It gets a note if it lists other files of the
+// directory, or sets a namespace, a prefix, a suffix, labels without fields, images, replicas,
+// or Secret generators and their options. With any other field, or a resource outside the
+// directory, it may change routes and guards. That is a warning with Survey, and otherwise an error.
 //
 // # Limits
 //

@@ -1,196 +1,99 @@
 package manifests
 
-// This file reads a kustomization.yaml, to learn what it would do to routes. Nothing is applied. The entry point
-// is folder.addKustomization, which hands each field to readField. That sorts each part of a field, such as one
-// patch, by what the user is told of it, and by whether readdress diff has to find it equal in two versions:
-//
-//	method             for a part that            the user gets        diff compares it
-//	addPatch           may change routes          a warning or a note  never: a warning asks for rendered input
-//	addUnknown         has an unknown effect      a note               always
-//	addAlwaysCompared  is too common for a note   nothing              always
-//	addTargeted        changes other objects      nothing              if those may affect a request
-//
-// addPatch gives a mere note for vars, since a variable may or may not be used in a route.
-// addPatchText also keeps the text of a patch, in which diff looks for the values of Helm charts.
+// This file judges a kustomization.yaml by the names of its fields and by the files that it lists. Nothing
+// is applied, and nothing is predicted: whoever needs more has to render it.
 
 import (
 	"cmp"
-	"io/fs"
+	"maps"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/cause"
 	"github.com/readdress/readdress/internal/document"
-	"github.com/readdress/readdress/internal/ingress/survey"
-	"github.com/readdress/readdress/internal/yamlread"
+	"github.com/readdress/readdress/route/ingress"
 )
 
 // kustomizationNames are the names of the file that kustomize looks for in a directory.
 var kustomizationNames = []string{"kustomization.yaml", "kustomization.yml", "Kustomization"}
 
-// A kustomization is what matters here of a kustomization.yaml. An "overlay" is a kustomization that lists
-// another, its "base", among its resources.
+// A departure says how far the output of a kustomization can differ from the files below it.
+type departure int
+
+const (
+	plain  departure = iota // not at all: it lists exactly the manifests and kustomizations below it
+	mild                    // it may choose among the files or rename their objects, but adds no route and no guard
+	opaque                  // in any way
+)
+
+// These are the fields that are not opaque, in lower case, because kustomize ignores the case of names.
+var (
+	plainFields = strings.Fields("apiversion kind metadata resources bases")
+	mildFields  = strings.Fields("namespace nameprefix namesuffix labels commonlabels images replicas secretgenerator generatoroptions")
+)
+
+// A kustomization is what matters here of a kustomization.yaml.
 type kustomization struct {
-	gap        // the problem that says how to render it
-	dir        string
-	resources  []string         // the paths of its resources, bases and components
-	lists      map[string]bool  // the same, as a set
-	unlisted   []string         // the objects and kustomizations below dir that it does not list
-	components []*document.Node // the items of its field components
-	namespace  string
-	hasCharts  bool            // it gets further resources from helmCharts
-	guards     bool            // it may add or change an access restriction
-	mover      *kustomization  // itself or an overlay, whichever sets names or a namespace; or nil
-	patcher    *kustomization  // itself or an overlay, whichever has patches for routes; or nil
-	targets    map[string]bool // the names of the objects that it patches; "" stands for all
-
-	prefix, suffix string               // namePrefix and nameSuffix
-	newNames       map[[2]string]string // the names that its patches set, by kind and old name
-	overlays       []*kustomization     // the kustomizations that list it directly
-	parts          []*kustomization     // its components
-	goesTo         *destination         // caches the namespaces that its resources get
-
-	portPatches map[string][]portPatch // by the name of a Service; "" stands for all
-
+	gap // the problem that says how to render it
+	departure
+	dir       string
+	resources map[string]*document.Node // the items of resources and bases, by the path of their file or directory
 	file      *document.File
-	followed  map[string]bool   // the files and directories of its transformers and replacements
-	unknown   []unknownField    // from addUnknown
-	variables []unknownField    // the items of vars, which join unknown or targeted if they are used
-	targeted  []targetedField   // from addTargeted and addAlwaysCompared
-	patches   []patch           // which may change what a replacement or a variable copies
-	replicas  []change          // likewise
-	fragments []survey.Fragment // from addPatchText
 }
 
-func (k *kustomization) renames() bool { return k.prefix+k.suffix != "" }
+// depart records one way in which k differs from its files. The gap names the first of the worst. at may be nil.
+func (k *kustomization) depart(how departure, at *document.Node, what string) {
+	if how <= k.departure {
+		return
+	}
+	if at != nil {
+		k.Position = Position(k.file.Position(at))
+	}
+	if how == opaque {
+		k.Severity, k.sketches = ingress.Warning, []sketch{{matters: true}} // it may affect any request
+	}
+	k.departure = how
+	k.Detail = "the kustomization " + what + ", and is not applied: use the output of kubectl kustomize " +
+		shellWord(path.Dir(k.Position.File)) + ", or that of the overlay which includes it"
+}
 
-// addKustomization returns nil for a broken file, which is reported later, when it is read as a manifest.
-func (f *folder) addKustomization(file string) *kustomization {
-	text, _ := f.readSource(file)
+// addKustomization reads the fields of a kustomization, and records the files that it names as patches.
+func (f *folder) addKustomization(file string) {
+	k := &kustomization{gap: *newGap(Position{File: f.show(file), Line: 1, Column: 1}, ""), dir: path.Dir(file)}
+	f.kustomizations[k.dir], f.ordered = k, append(f.ordered, k)
+	text, isRead := readText(f.fsys, file)
 	parsed, err := document.Parse(f.show(file), []byte(text))
-	if err != nil || len(parsed.Documents) == 0 {
-		return nil
+	if !isRead || err != nil || len(parsed.Documents) != 1 || parsed.Documents[0].Kind() != document.Object {
+		k.depart(opaque, nil, "cannot be read")
+		return
 	}
-	dir := path.Dir(file)
-	k := &kustomization{
-		gap: *newGap(Position{File: f.show(file), Line: 1, Column: 1},
-			"the namespaces, names and patches of a kustomization are not applied: check the output of kubectl kustomize "+shellWord(f.show(dir))+
-				", or of the overlay or Flux Kustomization that includes it"),
-		dir:  dir,
-		file: parsed,
-	}
-	lines := strings.Split(text, "\n")
+	k.file = parsed
 	for key, value := range parsed.Documents[0].Members() {
-		name := key.Text()
-		if key.Kind() == document.Invalid { // a repeated key, which kustomize accepts, so take its name from the text
-			name = wordAt(lines, parsed.Position(key))
+		name := strings.ToLower(key.Text())
+		switch {
+		case key.Kind() == document.Invalid:
+			k.depart(opaque, key, "has a key twice")
+		case (name == "resources" || name == "bases") && value.Kind() != document.List && !value.IsNull():
+			k.depart(opaque, key, "has resources that are no list")
+		case slices.Contains(plainFields, name), value.IsNull(), value.Kind() == document.List && value.Item(0) == nil:
+		case slices.Contains(mildFields, name) && !setsOtherFields(value):
+			k.depart(mild, key, "has the field "+key.Text())
+		default:
+			k.depart(opaque, key, "has the field "+shellWord(key.Text()[:min(len(key.Text()), 64)]))
 		}
-		f.readField(k, place{name, key}, value)
+		for item := range value.Items() {
+			if name == "resources" || name == "bases" {
+				put(&k.resources, path.Join(k.dir, item.Text()), item)
+			} else if strings.HasPrefix(name, "patches") {
+				f.patches[path.Join(k.dir, cmp.Or(field(item, "path"), item).Text())] = true
+			}
+		}
 	}
-	if k.namespace != "" || k.renames() {
-		k.mover = k
-	}
-	f.kustomizations[dir], f.gaps = k, append(f.gaps, &k.gap)
-	return k
 }
 
-var leadingWord = regexp.MustCompile(`^["']?(\w*)`)
-
-// wordAt returns the word that begins at a position, without its quotes.
-func wordAt(lines []string, at document.Position) string {
-	if at.Line < 1 || at.Line > len(lines) || at.Column < 1 || at.Column > len(lines[at.Line-1]) {
-		return ""
-	}
-	return leadingWord.FindStringSubmatch(lines[at.Line-1][at.Column-1:])[1]
-}
-
-// readField records what one field of k does. at has the field's name and position. Like kustomize, it ignores
-// the case of names.
-func (f *folder) readField(k *kustomization, at place, value *document.Node) {
-	switch strings.ToLower(at.field) {
-	case "apiversion", "kind", "metadata", "buildmetadata", "sortoptions", "validators": // these change no route
-	case "generatoroptions":
-		k.addOptions(at, "", value)
-	case "commonlabels":
-		k.addPairs(at, cause.Label, value)
-		k.addSelectors(at, value)
-	case "images", "imagetags":
-		for item := range value.Items() {
-			k.addImage(at, item)
-		}
-	case "replicas":
-		for item := range value.Items() {
-			k.addReplicas(at, item)
-		}
-	case "namespace":
-		k.namespace = value.Text()
-	case "nameprefix":
-		k.prefix = value.Text()
-	case "namesuffix":
-		k.suffix = value.Text()
-	case "components":
-		k.components = slices.AppendSeq(k.components, value.Items())
-		fallthrough
-	case "resources", "bases":
-		for item := range value.Items() {
-			name := path.Join(k.dir, item.Text())
-			if f.resources[name] != nil {
-				put(&f.shared, name, true)
-			}
-			k.resources, f.resources[name] = append(k.resources, name), k
-			put(&k.lists, name, true)
-		}
-	case "commonannotations":
-		k.addAnnotations(value)
-		k.addPairs(at, cause.Annotation, value)
-	case "labels":
-		for item := range value.Items() {
-			k.addEdits(at, item, editsOfPairs(field(item, "fields"), field(item, "pairs")))
-			k.addPairs(at, cause.Label, field(item, "pairs"))
-			if on, _ := yamlread.ParseBool(field(item, "includeSelectors").Text()); on {
-				k.addSelectors(at, field(item, "pairs"))
-			}
-		}
-	case "patches", "patchesstrategicmerge", "patchesjson6902":
-		for item := range value.Items() {
-			selector, text := field(item, "target"), f.patchText(k, cmp.Or(field(item, "patch"), field(item, "path"), item))
-			k.readPatch(selector, text)           // calls addPatch for what may change routes
-			edits := editsOfPatch(text, selector) // one for each field that the patch sets
-			k.addPatchText(text, edits)
-			k.patches = append(k.patches, patch{text, selector})
-			k.addPortPatch(selector, text, edits)                // it may add a port that a route seems to miss
-			if slices.ContainsFunc(edits, edit.changesService) { // it may change where a route leads
-				k.addUnknown(at, item)
-			} else {
-				k.addTargeted(at, item, targetsOf(edits)...)
-			}
-		}
-	case "replacements":
-		f.readReplacements(k, at, value)
-	case "transformers":
-		for item := range value.Items() {
-			f.readTransformers(k, place{at.field, item}, item.Text())
-		}
-	case "vars":
-		for item := range value.Items() {
-			k.addPatch("", sketch{}) // a variable may be used in any object; the empty sketch makes it only a note
-			k.variables = append(k.variables, unknownField{place: place{at.field, item}, value: item, dir: k.dir})
-		}
-	case "configmapgenerator":
-		k.addGenerated(at.field, "ConfigMap", value)
-	case "secretgenerator":
-		k.addGenerated(at.field, "Secret", value)
-	case "helmcharts":
-		k.hasCharts = value.Item(0) != nil
-		f.set.installsCharts = f.set.installsCharts || k.hasCharts
-		fallthrough
-	default:
-		if !isEmpty(value) {
-			k.addUnknown(at, value)
-		}
-	}
+// setsOtherFields reports whether an item of a list, as of labels, says into which fields it is written.
+func setsOtherFields(list *document.Node) bool {
+	return slices.ContainsFunc(slices.Collect(list.Items()), func(item *document.Node) bool { return field(item, "fields") != nil })
 }
 
 // field is like [document.Node.Get] for one name in any letter case.
@@ -203,77 +106,60 @@ func field(n *document.Node, name string) *document.Node {
 	return nil
 }
 
-func isEmpty(n *document.Node) bool {
-	for range n.Members() {
-		return false
-	}
-	return n.Item(0) == nil && n.Text() == ""
-}
-
-// readSource returns the text of a file that a kustomization names.
-func (f *folder) readSource(file string) (text string, ok bool) { return readRegular(f.around, file) }
-
-// readRegular is like readText, but opens no device or pipe, which could block for ever.
-func readRegular(fsys fs.FS, file string) (text string, ok bool) {
-	info, err := fs.Stat(fsys, file)
-	if err != nil || !info.Mode().IsRegular() {
-		return "", false
-	}
-	return readText(fsys, file)
-}
-
-// kustomizationIn returns the file that makes a directory a kustomization, or "".
-func (f *folder) kustomizationIn(dir string) string {
-	for _, name := range kustomizationNames {
-		if _, err := fs.Stat(f.around, path.Join(dir, name)); err == nil {
-			return path.Join(dir, name)
+// owner returns the kustomization of the closest directory above a file or directory, or nil.
+func (f *folder) owner(name string) *kustomization {
+	for dir := name; dir != path.Dir(dir); {
+		dir = path.Dir(dir)
+		if k := f.kustomizations[dir]; k != nil {
+			return k
 		}
 	}
-	return ""
+	return nil
 }
 
-// maxFollowed limits the files that are reached only through the names in others. Symbolic
-// links can give one file any number of names.
-const maxFollowed = 256
-
-// addOutsideComponents appends to all the components that lie outside the directory. Unlike a
-// base there, a component changes the resources of the kustomization that names it.
-func (f *folder) addOutsideComponents(all []*kustomization) []*kustomization {
-	limit := len(all) + maxFollowed
-	for i := 0; i < len(all); i++ {
-		k := all[i]
-		for _, item := range k.components {
-			dir := path.Join(k.dir, item.Text())
-			if f.kustomizations[dir] != nil {
-				continue
+// compareResources compares what the kustomizations list with files, which are all in the folder that may be manifests.
+func (f *folder) compareResources(files []string) {
+	isFile := make(map[string]bool, len(files))
+	for _, file := range files {
+		isFile[file] = true
+	}
+	for _, k := range f.ordered {
+		f.noteUnlisted(k.dir)
+		for _, name := range slices.Sorted(maps.Keys(k.resources)) {
+			item := k.resources[name]
+			switch {
+			case path.IsAbs(item.Text()), !isFile[name] && f.kustomizations[name] == nil:
+				k.depart(opaque, item, "has a resource that is not among the files")
+			case f.owner(name) != k:
+				k.depart(mild, item, "has a resource from another folder")
 			}
-			var component *kustomization
-			if file := f.kustomizationIn(dir); file != "" && len(all) < limit {
-				component = f.addKustomization(file)
-			}
-			if component == nil {
-				k.addUnknown(place{"components", item}, item)
-			} else {
-				all = append(all, component)
-			}
+			f.listers[name] = append(f.listers[name], k)
 		}
 	}
-	return all
 }
 
-// handDown gives the mover and the patcher of k to its bases, and to theirs, unless they have their own.
-// It descends only where something changes, so a cycle of kustomizations ends.
-func (f *folder) handDown(k *kustomization) {
-	for _, dir := range k.resources {
-		base := f.kustomizations[dir]
-		if base == nil {
-			continue
-		}
-		gainsMover := base.mover == nil && k.mover != nil
-		gainsPatcher := base.patcher == nil && k.patcher != nil
-		if gainsMover || gainsPatcher {
-			base.mover, base.patcher = cmp.Or(base.mover, k.mover), cmp.Or(base.patcher, k.patcher)
-			f.handDown(base)
-		}
+// noteUnlisted takes the path of a manifest or the directory of a kustomization, which its owner should list.
+func (f *folder) noteUnlisted(name string) {
+	if k := f.owner(name); k != nil && k.resources[name] == nil {
+		k.depart(mild, nil, "does not list "+shellWord(f.show(name)))
 	}
+}
+
+// changerOf returns a kustomization that is not plain and may change or leave out a file or a directory, or nil.
+func (f *folder) changerOf(name string) *kustomization {
+	if known, isKnown := f.changers[name]; isKnown {
+		return known
+	}
+	f.changers[name] = nil // which ends a cycle of kustomizations
+	candidates := f.listers[name]
+	if k := f.owner(name); k != nil {
+		candidates = append(slices.Clip(candidates), k)
+	}
+	for _, k := range candidates {
+		if k.departure == plain {
+			k = f.changerOf(k.dir)
+		}
+		f.changers[name] = cmp.Or(f.changers[name], k)
+	}
+	return f.changers[name]
 }

@@ -77,13 +77,10 @@ func (e *notManifestError) Unwrap() error { return e.err }
 // In a directory it reads the files that end in .yaml, .yml or .json, in any
 // letter case, and those named Kustomization, in lexical order. It skips those that are
 // not manifests, such as the values of a Helm chart, with a note in Problems. It goes on
-// after a file that cannot be read, and joins the errors. A kustomization that adds a
-// guard is an error too. Do not serve the Set then: the paths that an unreadable file
-// seems to guard are in [Set.Dropped], but that is only a guess.
+// after a file that cannot be read, and joins the errors. A kustomization that may change
+// routes is an error too, as the package documentation describes. Do not serve the Set then:
+// the paths that an unreadable file seems to guard are in [Set.Dropped], but that is only a guess.
 // A directory without any manifest is an error.
-//
-// The patches, transformers, replacements and components of a kustomization are searched
-// for guards even if they lie outside the directory. No object is added from there.
 //
 // A file that was added before, under any name, is not added again.
 func (s *Set) ReadPath(name string) error {
@@ -92,17 +89,8 @@ func (s *Set) ReadPath(name string) error {
 	}
 	show := func(file string) string { return filepath.ToSlash(filepath.Join(name, file)) }
 	read := func(file string) error { return s.readOnce(filepath.Join(name, file)) }
-	f := folder{set: s, fsys: os.DirFS(name), around: openDir(realPath(name)), show: show, read: read}
-	return f.readAll(".")
-}
-
-// An openDir is like [os.DirFS], but its names may begin with "..".
-type openDir string
-
-func (d openDir) Open(name string) (fs.File, error) { return os.Open(filepath.Join(string(d), name)) }
-
-func (d openDir) Stat(name string) (fs.FileInfo, error) {
-	return os.Stat(filepath.Join(string(d), name))
+	f := folder{set: s, fsys: os.DirFS(name), show: show, read: read}
+	return f.readAll()
 }
 
 func (s *Set) readOnce(name string) error {
@@ -148,12 +136,17 @@ func (s *Set) ReadFS(fsys fs.FS, name string) error {
 	if info, err := fs.Stat(fsys, name); err != nil || !info.IsDir() {
 		return read(name)
 	}
-	f := folder{set: s, fsys: fsys, around: fsys, show: path.Clean, read: read}
-	return f.readAll(name)
+	dir, err := fs.Sub(fsys, name)
+	if err != nil {
+		return err
+	}
+	show := func(file string) string { return path.Join(name, file) }
+	f := folder{set: s, fsys: dir, show: show, read: func(file string) error { return read(show(file)) }}
+	return f.readAll()
 }
 
-func listFiles(fsys fs.FS, root, label string) (files []string, errs []error) {
-	err := fs.WalkDir(fsys, root, func(name string, d fs.DirEntry, err error) error {
+func listFiles(fsys fs.FS, label string) (files []string, errs []error) {
+	err := fs.WalkDir(fsys, ".", func(name string, d fs.DirEntry, err error) error {
 		if err != nil {
 			errs = append(errs, fmt.Errorf("reading %s: %w", label, err))
 		} else if !d.IsDir() && isManifestName(d.Name()) {

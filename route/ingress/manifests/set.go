@@ -78,7 +78,6 @@ func (s *Set) add(o *Object) {
 		s.byRef[identity(o.Ref)] = o
 	} else if o.Ref.Name != "" {
 		s.reportDuplicate(o, first)
-		s.noteDuplicate(o)
 		s.salvage(o)
 		return
 	}

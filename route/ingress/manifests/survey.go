@@ -32,12 +32,10 @@ import (
 type surveyState struct {
 	keeper // holds the record that the readdress tool reads
 
-	byFile         map[string][]*surveyed   // including rejected objects, in order
-	gaps           map[Position]*gap        // the gaps that are in Set.Problems
-	names          map[[2]string]*gap       // by kind and name, the objects that exist in some namespace; see addName
-	placed         map[placed]*surveyed     // the first object of each kustomization and namespace
-	unusedPorts    map[cause.Port]*surveyed // for each port, a duplicate Service that has it
-	installsCharts bool                     // the cluster gets objects that are in no file
+	byFile         map[string][]*surveyed // including rejected objects, in order
+	gaps           map[Position]*gap      // the gaps that are in Set.Problems
+	names          map[[2]string]*gap     // by kind and name, the objects that exist in some namespace; see addName
+	installsCharts bool                   // the cluster gets objects that are in no file
 }
 
 // keeper has this name so that embedding it exports no field.
@@ -76,7 +74,7 @@ func (s *Set) addGap(g *gap) {
 // it. Ingresses are left out, because nothing refers to one by name. The first gap for a key of s.names stays:
 //
 //	{"Service", "api"}: nil  api is read as it is
-//	{"Service", "api"}: g    api is in the unrendered source g, or g moves it
+//	{"Service", "api"}: g    api is in the unrendered source g, or g may move it
 //	{"Service", ""}: g       g has a Service whose name is not known
 func (s *surveyState) addName(kind, name string, g *gap) {
 	for _, name := range controllers.Spellings(kind, name) {
@@ -96,14 +94,11 @@ func put[K comparable, V any](m *map[K]V, key K, value V) {
 // A surveyed is an object with what may still change it.
 type surveyed struct {
 	*Object
-	document           survey.Document[Object]
-	start              Position
-	hasNamespace       bool
-	listedBy           *kustomization
-	movedBy, patchedBy *gap         // of the kustomizations that may change its name or namespace, or patch it
-	unused             any          // the decoded Service or Gateway, if it is a duplicate
-	placeholderGap     *gap         // made for the file's first placeholder, if that is in or before this object
-	placeholderLines   map[int]bool // only those of this object
+	document         survey.Document[Object]
+	start            Position
+	changedBy        *gap         // of a kustomization that may rename, patch or leave out the object
+	placeholderGap   *gap         // made for the file's first placeholder, if that is in or before this object
+	placeholderLines map[int]bool // only those of this object
 }
 
 // matters reports whether o may be, or be a stray part of, an object that is read.
@@ -120,8 +115,8 @@ func (o *surveyed) isData() bool {
 // examine records an object and its placeholders. It reports false if the object is encrypted.
 func (s *Set) examine(object *Object) bool {
 	root := object.root()
-	o := &surveyed{Object: object, start: object.Position(), hasNamespace: root.Get("metadata", "namespace") != nil}
-	o.document = survey.Document[Object]{Object: object, Moved: !o.hasNamespace}
+	o := &surveyed{Object: object, start: object.Position()}
+	o.document = survey.Document[Object]{Object: object, Moved: root.Get("metadata", "namespace") == nil}
 	s.forTool().Add(&o.document, o.file, document.Position(o.start))
 	if k, encrypted := o.sketchEncrypted(); encrypted {
 		g := newGap(o.start, "the object is encrypted and is not read: check the output of sops --decrypt "+shellWord(o.start.File))
@@ -222,8 +217,8 @@ func (s *Set) Attribute(p Problem) Problem {
 	if o == nil || p.Severity == ingress.Note || p.Code == CodeUnrendered {
 		return p
 	}
-	switch g := cmp.Or(s.gapBehind(o, p), s.patchBehindPort(p), s.clashBehind(o, p)); {
-	case o.Ref.Kind == "Namespace" && (o.listedBy != nil || g != nil): // its name is not final
+	switch g := cmp.Or(s.gapBehind(o, p), s.kustomizationBehind(o, p)); {
+	case o.Ref.Kind == "Namespace" && (o.changedBy != nil || g != nil): // its name is not final
 		p.Severity = ingress.Note
 	case g != nil:
 		p = g.Problem
@@ -245,27 +240,52 @@ func (s *Set) gapBehind(o *surveyed, p Problem) *gap {
 		o.placeholderLines != nil && (o.JSON == nil || p.Code == ingress.CodeDropped || quotesPlaceholder(p)), // a placeholder has made o or a reference unusable
 		p.Code == ingress.CodeUnmatched && o.placeholderLines[o.Locate("spec.ingressClassName").Line]:         // the class has a placeholder
 		return o.placeholderGap
-	case p.Code == CodeDuplicate: // two kustomizations may each have an object of this name
-		return clashBetween(s.objectAt(s.byRef[identity(o.Ref)].Position()), o)
-	case p.Code == gateway.CodeGrant, p.Code == contour.CodeOrphan: // grants and includes depend on final namespaces
-		return o.movedBy
-	case o.patchedBy != nil && isLeftForOverlay(p): // a patch may fill in the value
-		return o.patchedBy
 	case refusal != nil && refusal.Accepted.Reason == "NoMatchingListenerHostname":
 		// The hostname of the route, or else that of the Gateway's listener, may be a placeholder.
 		if o.placeholderLines != nil {
 			return o.placeholderGap
 		}
-		if g := s.gapHiding("Gateway", p.Related[0].Name, nil); g != nil && g.inValues {
+		if g := s.gapHiding("Gateway", p.Related[0].Name); g != nil && g.inValues {
 			return g
 		}
-	case refusal != nil && errors.Is(refusal, cause.ErrNamespace): // the Gateway may admit the route's final namespace
-		return cmp.Or(s.gapHiding("Gateway", p.Related[0].Name, o.movedBy), o.patchedBy)
 	case p.Missing.Name != "" && p.Missing.Kind != "ConfigMap" && p.Missing.Kind != "Secret":
-		// The missing object may be in an unrendered source, or a kustomization may change the reference.
-		return cmp.Or(s.gapHiding(p.Missing.Kind, p.Missing.Name, o.movedBy), o.patchedBy)
+		return s.gapHiding(p.Missing.Kind, p.Missing.Name) // the missing object may be in an unrendered source
 	}
 	return nil
+}
+
+// kustomizationBehind returns the gap of a kustomization that may change one of the objects which p involves,
+// if p is about a duplicate, a host, a port or a missing object. Otherwise it returns nil.
+func (s *Set) kustomizationBehind(o *surveyed, p Problem) *gap {
+	var other *surveyed // what o is compared with, or refers to
+	backend, isOfBackend := errors.AsType[*cause.Backend](p.Err)
+	switch {
+	case p.Code == CodeDuplicate:
+		other = s.objectAt(s.byRef[identity(o.Ref)].Position())
+	case isOfBackend && backend.Lacking != nil:
+		other = s.used(ingress.Source{Kind: "Service", Namespace: backend.Lacking.Namespace, Name: backend.Lacking.Service})
+	case len(p.Related) > 0:
+		other = s.used(p.Related[0])
+	}
+	var ofOther *gap
+	if other != nil {
+		ofOther = other.changedBy
+	}
+	// Objects that the same kustomization changes stay together, so they really are in each other's way.
+	isBetweenTwo := p.Code == CodeDuplicate || traits.Has(p.Code, traits.Rivalry) || errors.Is(p.Err, cause.ErrSameService)
+	if isBetweenTwo && o.changedBy != ofOther || mayBeFilledIn(p) {
+		return cmp.Or(o.changedBy, ofOther)
+	}
+	return nil
+}
+
+// used returns the object that the Set has under the name of a source, or nil.
+func (s *Set) used(source ingress.Source) *surveyed {
+	o := s.byRef[ingress.ObjectRef{Kind: source.Kind, Namespace: source.Namespace, Name: source.Name}]
+	if o == nil {
+		return nil
+	}
+	return s.objectAt(o.Position())
 }
 
 // isAboutValue reports whether another value could mend p. If p has a Remedy, the setting needs an option of
@@ -280,18 +300,19 @@ func quotesPlaceholder(p Problem) bool {
 	return ok && placeholder.MatchString(backend.Quoted) || placeholder.MatchString(p.Missing.Namespace+" "+p.Missing.Name)
 }
 
-// isLeftForOverlay reports whether p is about a host, a backend or a parent, which a base
-// often leaves for its overlays to fill in.
-func isLeftForOverlay(p Problem) bool {
-	return traits.Has(p.Code, traits.Overlaid) || p.Code == ingress.CodeBadEntry && p.Origin.Key == "host" || errors.Is(p.Err, cause.ErrHost)
+// mayBeFilledIn reports whether p is about a host or a reference. A base often leaves those to its
+// overlays, and a reference depends on the final names and namespaces.
+func mayBeFilledIn(p Problem) bool {
+	isOfHost := p.Code == ingress.CodeBadEntry && p.Origin.Key == "host" || errors.Is(p.Err, cause.ErrHost)
+	isOfReference := p.Missing.Name != "" || p.Code == gateway.CodeGrant || p.Code == contour.CodeOrphan
+	return isOfHost || isOfReference || traits.Has(p.Code, traits.Overlaid)
 }
 
-// gapHiding returns the gap that may explain why a reference to kind and name finds no object, or nil. movedBy
-// is the gap of the kustomization that moves the referring object, or nil.
-func (s *surveyState) gapHiding(kind, name string, movedBy *gap) *gap {
+// gapHiding returns the gap that may explain why a reference to kind and name finds no object, or nil.
+func (s *surveyState) gapHiding(kind, name string) *gap {
 	for candidate := range controllers.NamesOfMissing(kind, name) {
 		if g, exists := s.names[[2]string{kind, candidate}]; exists { // it exists, perhaps in another namespace or in an unread file
-			return cmp.Or(movedBy, g)
+			return g
 		}
 	}
 	if kind == "Service" { // Attribute handles a Service of unknown name

@@ -94,36 +94,6 @@ func TestPlaceholderOpensNoPath(t *testing.T) {
 	}
 }
 
-func TestKustomizationWithGuardIsNotServed(t *testing.T) {
-	const key = "nginx.ingress.kubernetes.io"
-	inline := func(kind, patch string) string {
-		return "patches: [{target: {kind: " + kind + "}, patch: '[{op: add, " + patch + "}]'}]"
-	}
-	for kustomization, guards := range map[string]bool{
-		"commonAnnotations: {" + key + "/auth-url: 'http://a/'}":                             true,
-		"patches: [{path: patch.yaml}]":                                                      true,
-		inline("Ingress", "path: /metadata/annotations/"+key+"~1auth-url, value: a"):         true,
-		inline("Ingress", "path: /metadata/annotations, value: {"+key+"/auth-url: a}"):       true,
-		inline("HTTPRoute", "path: /spec/rules/0/filters/-, value: {extensionRef: {a: b}}"):  true,
-		inline("HTTPProxy", "path: /spec/virtualhost/authorization, value: {a: b}"):          true,
-		inline("Ingress", "path: /metadata/annotations/"+key+"~1proxy-body-size, value: 1m"): false,
-		inline("Job", "path: /spec/authorization, value: a"):                                 false,
-		"namespace: shop": false,
-	} {
-		var set manifests.Set
-		err := set.ReadFS(fstest.MapFS{
-			"o/kustomization.yaml": {Data: []byte(kustomization)},
-			"o/patch.yaml":         {Data: []byte("kind: Ingress\nmetadata: {name: web, annotations: {" + key + "/auth-url: 'http://a/'}}")},
-			"web.yaml":             {Data: fmt.Appendf(nil, surveyedIngress, "web", "", "/")},
-		}, ".")
-		if guards {
-			assert.ErrorContains(t, err, "kubectl kustomize o", kustomization)
-		} else {
-			assert.NoError(t, err, kustomization)
-		}
-	}
-}
-
 func TestSurveyWorkIsLinear(t *testing.T) {
 	cost.NewCounter(t).Linear("overlays", 40, func(n int) func() {
 		files := fstest.MapFS{"top/kustomization.yaml": {Data: []byte("namespace: a\nresources: [../0]")}}
@@ -146,7 +116,6 @@ func FuzzSurvey(f *testing.F) {
 	text := fmt.Sprintf(surveyedIngress, "${A}", "konghq.com/plugins: '{{ .a }}'", "/")
 	f.Add(text+"---\n"+text, "namespace: a\nresources: [a.yaml, .]\npatches: [b, {patch: 'kind: Ingress'}]")
 	f.Add(text+"]", "sops: {mac: 'ENC['}\nkind: Kustomization")
-	f.Add(builtin("Replacement", "replacements: [{path: a.yaml}]"), "transformers: [a.yaml, ., 'kind: A']\ncomponents: [..]\nb: [a.yaml]")
 	f.Fuzz(func(t *testing.T, text, kustomization string) {
 		set := manifests.Set{Survey: true}
 		require.NoError(t, set.ReadFS(fstest.MapFS{

@@ -23,7 +23,7 @@ func (o *Object) withJSON() *Object {
 		return o
 	}
 	standIn := *o
-	standIn.JSON = fmt.Appendf(nil, `{"contents": %q}`, new(digester).value("", o.root()))
+	standIn.JSON = fmt.Appendf(nil, `{"contents": %q}`, digestAsSent(o.file, o.root()))
 	standIn.err = nil
 	return &standIn
 }

@@ -98,6 +98,7 @@ type keyring struct {
 	hosts   []string                  // that a route or a certificate names, in that order
 	routed  map[string]bool           // the hosts of the routes
 	secrets map[string]string         // by host
+	named   map[[2]string]bool        // each host with each of its Secrets
 	owners  map[string]ingress.Source // the object whose Secrets a host gets
 }
 
@@ -112,6 +113,7 @@ func keyringsOf(c *engine.Config) map[string]*keyring {
 		for _, address := range append(c.Addresses(object), allAddresses) {
 			if all[address] == nil {
 				all[address] = &keyring{routed: make(map[string]bool), secrets: make(map[string]string), owners: make(map[string]ingress.Source)}
+				all[address].named = make(map[[2]string]bool)
 			}
 			all[address].hosts = append(all[address].hosts, host)
 			own = append(own, all[address])
@@ -128,14 +130,19 @@ func keyringsOf(c *engine.Config) map[string]*keyring {
 			k.routed[host] = true
 		}
 	}
+	dated := c.Dated()
 	for _, cert := range Certificates(c.Objects) {
 		for _, k := range add(cert.Of, cert.Host) {
-			switch owner, isTaken := k.owners[cert.Host]; {
+			owner, isTaken := k.owners[cert.Host]
+			// Files do not show which Secret of one object covers the host, and may not show which object is older.
+			mayWin := owner == cert.Of || !dated[owner] || !dated[cert.Of]
+			switch {
 			case !isTaken:
 				k.secrets[cert.Host], k.owners[cert.Host] = cert.String(), cert.Of
-			case owner == cert.Of && k != all[allAddresses]: // files do not show which of its Secrets covers the host
+			case mayWin && k != all[allAddresses] && !k.named[[2]string{cert.Host, cert.String()}]:
 				k.secrets[cert.Host] += " or " + cert.String()
 			}
+			k.named[[2]string{cert.Host, cert.String()}] = true
 		}
 	}
 	return all

@@ -8,7 +8,7 @@ import (
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
 	"github.com/readdress/readdress/cmd/readdress/internal/unread"
-	"github.com/readdress/readdress/internal/cause"
+	"github.com/readdress/readdress/internal/ingress/survey"
 	"github.com/readdress/readdress/route/ingress"
 )
 
@@ -21,6 +21,11 @@ func (p Parts) CompareObjects(a, b *engine.Config) {
 	}
 	d := p[0]
 	d.Assumptions = append(d.Assumptions, d.Harmless.Assumptions()...)
+	// A conversion has no place for the sources of the first side.
+	if gap, found := compareUnrendered(survey.Of(a.Set), survey.Of(b.Set)); found && d.Converted == nil {
+		d.Gaps = append(d.Gaps, gap)
+		return // no advice about a single object would help
+	}
 	var others unread.Others
 	if d.others != nil {
 		others = d.others()
@@ -39,18 +44,8 @@ func (p Parts) CompareObjects(a, b *engine.Config) {
 			d.Gaps = append(d.Gaps, one.add(c.Fields)[0].gap(c.OnBothSides))
 		}
 	}
+	d.Gaps = append(d.Gaps, compareMerged(survey.Of(a.Set), survey.Of(b.Set))...)
 	if d.Converted == nil {
-		counts := func(target cause.Ref) bool { return target != cause.Ref{} && others.Counts(target) }
-		d.Gaps = append(d.Gaps, compareSources(a, b, counts)...)
-		d.assumeHarmless(others.ChangedValuesFiles())
-	}
-}
-
-// assumeHarmless names files whose values look like routes and have changed. They prevent no proof, because
-// such values are often the settings of a workload that has "gateway" in its name.
-func (d *Diff) assumeHarmless(files []string) {
-	const assumption = "the change to %s affects no request, although its values look like routes: render the chart to compare them"
-	for _, file := range files {
-		d.Assumptions = append(d.Assumptions, fmt.Sprintf(assumption, file))
+		d.Gaps = append(d.Gaps, compareValuesFiles(a.Set, b.Set)...)
 	}
 }

@@ -87,7 +87,7 @@ func TestObjectsThatCount(t *testing.T) {
 		{release("shop, labels: {example.com/shard: «a¦b»}", ""), "label example.com/shard"},
 		{release("shop", "a: 1, a: «1¦2»"), rejected},
 		{objectText("kustomize.toolkit.fluxcd.io/v1", "Kustomization", "apps",
-			"spec: {patches: [{patch: «a¦b»}]}"), "spec.patches[0].patch"},
+			"spec: {patches: [{patch: «a¦b»}]}"), "the sides differ in Kustomization default/apps"},
 		{"---\n{kind: List, items: [{apiVersion: a.example/v1, kind: Widget, metadata: {name: w}, size: «1¦2»}]}", "Widget default/w"},
 		{"«" + objectText("bitnami.com/v1alpha1", "SealedSecret", "s", "") + "¦»", "SealedSecret default/s is only on one side"},
 		{objectText("a.example/v1", "Deployment", "d", "spec: {replicas: «1¦2»}"), "spec.replicas"},
@@ -121,7 +121,7 @@ func TestObjectsThatCount(t *testing.T) {
 		{labeled + objectText("kyverno.io/v1", "ClusterPolicy", "p", "spec: {match: {selector: {matchLabels: {auth: a}}}}"), "label auth"},
 		{relabeled + objectText("security.istio.io/v1", "AuthorizationPolicy", "p", "spec: {selector: {matchLabels: {run: web}}}"),
 			"Deployment default/web differs in spec.template.metadata.labels.run"},
-		{ingressText("«a¦b»", "nginx", "/", "web", "") + flux("patches: [{target: {name: a}, patch: x}]"), "Ingress default/a is only on one side"},
+		{ingressText("«a¦b»", "nginx", "/", "web", "") + flux("patches: [{target: {name: a}, patch: x}]"), "the sides differ in Ingress default/a"},
 		{ingressText("a", "nginx", "/", "web", "«¦helm.sh/hook: test»"), "helm.sh/hook"},
 		{ingressText("a", "traefik", "/", "web", "traefik.ingress.kubernetes.io/router.middlewares: sso@file") +
 			objectText("v1", "ConfigMap", "files", "data: {a.yml: 'http: {middlewares: {sso: «a¦b»}}'}"), "ConfigMap default/files"},
@@ -180,7 +180,7 @@ func TestHSTSSettingsAreUnreadWithoutDropIn(t *testing.T) {
 }
 
 func TestObjectsThatAreHarmless(t *testing.T) {
-	around := edge + release("shop", "values: {a: b}") + strings.Replace(networkPolicy("web"), "«{}¦»", "", 1)
+	around := edge + objectText("a.example/v1", "Widget", "shop", "spec: {a: b}") + strings.Replace(networkPolicy("web"), "«{}¦»", "", 1)
 	for _, text := range []string{
 		strings.Replace(workload("web", "image: 'traefik/whoami:«1¦2»'"), "web", "«web¦www»", 1),
 		workload("web", "envFrom: [{configMapRef: {name: web}}]") + changedData("ConfigMap", "web"),
@@ -198,7 +198,6 @@ func TestObjectsThatAreHarmless(t *testing.T) {
 		"«¦" + objectText("v1", "Namespace", "default", "") + "»",
 		release("r, labels: {helm.sh/chart: «a¦b», app.kubernetes.io/version: «a¦b»}", "«a: 1, b: 2¦b: 2, a: 1»"),
 		objectText("a.example/v1", "Widget", "w, annotations: {link.argocd.argoproj.io/docs: «a¦b»}", "status: «1¦2»"),
-		objectText("kustomize.config.k8s.io/v1beta1", "Kustomization", "k", "x: «1¦2»"),
 		objectText("apps/v1", "Deployment", "d, labels: {a: 1}", ""),
 		objectText("apps/v1", "Deployment", "d, labels: {a: '${A}'}", "spec: {replicas: '${N}', x: «1¦2»}"),
 		"«¦" + workload("website", "image: a") + "»",
@@ -226,8 +225,6 @@ func TestExemptions(t *testing.T) {
 			"Service.serving.knative.dev", "Service.serving.knative.dev"},
 		{objectText("telemetry.istio.io/v1", "Telemetry", "t", "x: «1¦2»"), "Telemetry", "Tele*"},
 		{annotated, "example.com/build", "example.com/*"},
-		{release("shop", "valuesFrom: [{kind: ConfigMap, name: values}]") + changedData("ConfigMap", "values"), "HelmRelease", "Helm*"},
-		{flux("postBuild: {substitute: {A: «1¦2»}}"), "Kustomization", "Kustomization"},
 		{"«¦" + objectText("projectcontour.io/v1", "TLSCertificateDelegation", "d", "") + "»", "TLSCertificateDelegation", "TLSCert*"},
 	} {
 		assert.Contains(t, verdictOf(t, c.text), "add -harmless "+c.advice+" if", c.text)
@@ -267,7 +264,7 @@ func TestExemptions(t *testing.T) {
 	} {
 		all := strings.Fields(`HelmRelease NetworkPolicy SealedSecret Certificate ClientTrafficPolicy IngressRoute VaultStaticSecret
 			Kustomization example.com/*`)
-		assert.Contains(t, verdictOf(t, text, all...), "differs in", text)
+		assert.Regexp(t, "differs? in", verdictOf(t, text, all...), text)
 		assert.NotContains(t, verdictOf(t, text), "-harmless", text)
 	}
 }

@@ -30,9 +30,9 @@ type member struct {
 
 // A version identifies an object apart from what is harmless. The zero digest equals nothing.
 type version struct {
-	digest         [sha256.Size]byte
-	role           unread.Role
-	usable, listed bool
+	digest [sha256.Size]byte
+	role   unread.Role
+	usable bool
 }
 
 func (m *member) hasChanged() bool {
@@ -70,7 +70,7 @@ func membersOf(a, b *side) (all []*member) {
 				all = append(all, byName[name])
 			}
 			m, root := byName[name], essenceOf(o, s.roles)
-			v := version{digest: digestOf(root, doc), role: s.roles.Of(o), usable: s.set.Find(o.Ref) == o, listed: doc.Listed}
+			v := version{digest: digestOf(root, doc), role: s.roles.Of(o), usable: s.set.Find(o.Ref) == o}
 			if len(m.versions[0]) == 0 || m.versions[0][0] != v {
 				s.describe(m, doc, root)
 			}
@@ -122,11 +122,10 @@ func digestOf(root map[string]any, doc *survey.Document[manifests.Object]) (dige
 func (s *side) describe(m *member, doc *survey.Document[manifests.Object], root map[string]any) {
 	o, role := doc.Object, s.roles.Of(doc.Object)
 	needsName, targets := role == unread.Named || isIncluded(o, root), targetsOf(o, root, s.set)
-	renamed := doc.NewNames != nil
 	switch {
 	case root == nil: // with a duplicate key, even its kind may be another
 		m.hosts, m.names = append(m.hosts, ""), append(m.names, anything)
-	case needsName && !renamed:
+	case needsName:
 		mentioned := mentionsIn(root, true)
 		if mentioned.namesUpstream && o.Ref.Kind == "TraefikService" {
 			m.hosts = append(m.hosts, "")

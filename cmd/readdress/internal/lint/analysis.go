@@ -108,7 +108,6 @@ func openPaths(c *engine.Config, opts *analysis.Options) (problems []ingress.Pro
 			reported[[2]ingress.Source{pathOf(p.Source), pathOf(p.Related[0])}] = true
 		}
 	}
-	moves := destinationsOf(c)
 	for _, b := range report.Found {
 		if reported[[2]ingress.Source{pathOf(b.Guarded.Entry.Source), pathOf(b.Open.Entry.Source)}] {
 			continue
@@ -130,7 +129,7 @@ func openPaths(c *engine.Config, opts *analysis.Options) (problems []ingress.Pro
 			Related:  []ingress.Source{pathOf(b.Guarded.Entry.Source)},
 			Detail:   describeBypass(&b),
 		}
-		if !b.Outranked && !b.SamePods && moves.leavesAllGuards(b.Open.Entry) {
+		if !b.Outranked && !b.SamePods {
 			p.Err = cause.ErrSameService
 		}
 		add(p, b.Open)

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
+	"github.com/readdress/readdress/internal/ingress/traits"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/policy"
 )
@@ -39,6 +40,23 @@ func (x *Index) winners() (fields []Field) {
 	return fields
 }
 
+const whyLoser = "it loses to another object only by its name, whereas a cluster prefers the older, so remove the conflict first"
+
+// losersByName returns the objects that another one is in the way of, unless the files show which is older.
+func (x *Index) losersByName() (losers map[ingress.Source]bool) {
+	dated := x.config.Dated()
+	for _, p := range x.config.Problems {
+		for i := 0; i < len(p.Related) && traits.Has(p.Code, traits.Rivalry); i++ {
+			loser, winner := p.Source.Object(), p.Related[i].Object()
+			isDecided := dated[loser] && dated[winner]
+			if loser != winner && loser.Kind == winner.Kind && !isDecided && !x.config.Apart(p.Source, p.Related[i]) {
+				put(&losers, loser)
+			}
+		}
+	}
+	return losers
+}
+
 // scopesOf returns the hosts and the Services of an Ingress.
 func scopesOf(in *ingress.Ingress) (scopes []string) {
 	for _, rule := range in.Rules {
@@ -53,7 +71,8 @@ func scopesOf(in *ingress.Ingress) (scopes []string) {
 	return slices.Compact(scopes)
 }
 
-// scopeOf returns the name of the counters that a policy shares with other routes, or "".
+// scopeOf returns the name of the counters of a limit, or "". Even if each route has its own, a new path
+// lets a client send more.
 func scopeOf(p policy.Policy) string {
 	var limit policy.Limit
 	switch spec := p.Spec.(type) {
@@ -61,9 +80,6 @@ func scopeOf(p policy.Policy) string {
 		limit = spec.Limit
 	case *policy.ConnectionLimit:
 		limit = spec.Limit
-	}
-	if limit.PerRoute {
-		return ""
 	}
 	return limit.Scope
 }

@@ -21,10 +21,8 @@ import (
 	"sync"
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
-	"github.com/readdress/readdress/internal/cause"
 	"github.com/readdress/readdress/internal/ingress/survey"
 	"github.com/readdress/readdress/route/ingress"
-	"github.com/readdress/readdress/route/ingress/manifests"
 )
 
 // A census has all objects of one configuration, including those that the loader does not use. To follow the
@@ -35,45 +33,29 @@ type census struct {
 	copies map[ingress.ObjectRef][]*object // by identity; a repository has one for each cluster
 
 	counted map[ingress.ObjectRef]bool // the result of the search: the objects that count
-	targets map[cause.Ref]bool         // the objects reached, by kind, by name and by both, to look up a patch's target
 
 	rejected   map[ingress.Source]ingress.Severity // the objects that Kubernetes would reject
 	served     map[ingress.Source]bool             // the objects that have routes, and their Services
+	losers     map[ingress.Source]bool             // see losersByName
 	addresses  map[string]bool                     // the classes and Gateways that have routes
 	namespaces map[string]bool                     // the namespaces that have objects
 
-	words   map[string]bool               // the words in the objects that count
-	patched map[string]bool               // the words in the patches that such objects hold
-	namers  map[ingress.ObjectRef]*object // for an object that is no root, the object that names it
+	namers map[ingress.ObjectRef]*object // for an object that is no root, the object that names it
 
-	// What a source repository has beside its objects: kustomizations, and the values of Helm releases.
-	documents    map[*manifests.Object]*survey.Document[manifests.Object]
-	destinations map[string]bool    // the namespaces that kustomizations give to objects
-	dirs         map[string]bool    // the directories that have or include objects
-	imposed      map[string]imposed // by directory, the namespaces and name affixes that kustomize may give its objects
-	looseFiles   map[string]bool    // the paths of the files without objects
-	valuesFiles  fileNames          // the files of values that Helm releases name, but looseFiles lacks
-	holders      holders            // the objects that hold the values of Helm releases (releases.go)
-	needs        needs              // what the routes in those values may refer to (needs.go)
+	// isBesideChart is set if a chart that is not rendered may have routes, which may name anything.
+	isBesideChart bool
 
-	selected         map[selection]bool         // the labels for which a selector may ask (selectors.go)
-	hosts            func() map[string]bool     // the hosts of the URLs in routes, which may name Services
-	hasUnseenRoutes  bool                       // a kustomization adds a chart or outside resources, which may name anything
-	selectsOtherPods func() bool                // a backend's Service selects pods that are not in the files
-	routeWords       func() map[string]referent // the words in routes, each with the sort of object that it may name
-	routeData        func() map[cause.Ref]bool  // the ConfigMaps and Secrets that routes depend on
-
-	patchesDestinations bool // a patch may make any Helm release deploy to any namespace
+	selected   map[selection]bool         // the labels for which a selector may ask (selectors.go)
+	hosts      func() map[string]bool     // the hosts of the URLs in routes, which may name Services
+	routeWords func() map[string]referent // the words in routes, each with the sort of object that it may name
 }
 
 // newCensus gathers the facts, and then runs two searches: from the installations, and from all other roots.
-// The order matters: findNeeds uses the namespaces from indexDocuments, and countOtherRoots has to know the whole
-// installation, because no part of that can be exempt.
-func newCensus(config *engine.Config, harmless Harmless) *census {
-	c := &census{Index: New(config, harmless), copies: make(map[ingress.ObjectRef][]*object), words: make(map[string]bool)}
+// The order matters: countOtherRoots has to know the whole installation, because no part of that can be exempt.
+func newCensus(config *engine.Config, harmless Harmless, isBesideChart bool) *census {
+	c := &census{Index: New(config, harmless), copies: make(map[ingress.ObjectRef][]*object), isBesideChart: isBesideChart}
 	c.namers = make(map[ingress.ObjectRef]*object)
-	c.hosts, c.hasUnseenRoutes = sync.OnceValue(c.hostsOfRoutes), takesFromElsewhere(config.Set)
-	c.selectsOtherPods, c.routeData = sync.OnceValue(c.findOtherPods), sync.OnceValue(c.dataOfRoutes)
+	c.hosts = sync.OnceValue(c.hostsOfRoutes)
 	c.routeWords, c.list = sync.OnceValue(c.wordsOfRoutes), slices.Clone(c.all)
 	// List all objects that may get into a cluster, also those that the loader has left out.
 	for _, unused := range survey.Of(config.Set).Unused {
@@ -86,13 +68,12 @@ func newCensus(config *engine.Config, harmless Harmless) *census {
 		c.copies[o.identity()] = append(c.copies[o.identity()], o)
 		put(&c.namespaces, o.Ref.Namespace)
 	}
-	c.indexDocuments()
-	c.needs = c.findNeeds()
 	c.markServed()
 	c.markRejected()
 	markInstallation(c.list)
 	c.countInstallation()
 	c.countOtherRoots()
+	c.losers = c.losersByName()
 	return c
 }
 
@@ -152,22 +133,20 @@ var supportKinds = strings.Fields("ServiceAccount Role ClusterRole PersistentVol
 func (c *census) countOtherRoots() {
 	var roots []*object
 	nameable := c.byName((*object).isPassive)
-	// Some routes are not in the files if a kustomization lists resources that were not read, or has helmCharts.
-	lacksRoutes := survey.Of(c.config.Set).LacksResources || hasDeparture(c.config.Set, "helmcharts")
+	hasUnseenRoutes := c.isBesideChart || slices.ContainsFunc(c.list, (*object).mayMakeRoutes)
 	for _, o := range c.list {
 		if c.writesSecretOfGuard(o) { // such as a SealedSecret with the passwords of a login
 			o.exemptible = false
 		}
 		switch {
 		case o.is("Endpoints"), o.is("EndpointSlice") && o.isAttached: // compared with their Service, if at all
-		case o.is("ReferenceGrant") && !c.hasEffectBeyondRoutes(o):
-			// Routes that are not in the files may need the grant. It is no root, so what it names need not count.
-			if lacksRoutes || c.neederOf(o) != "" {
-				put(&c.counted, o.identity())
-			}
-		case c.neederOf(o) != "": // a route of an unrendered Helm chart may name o, so o counts even if it is exempt
+		case hasUnseenRoutes && (o.is("ReferenceGrant") || o.is("IngressClass")): // what it names need not count
+			put(&c.counted, o.identity())
+		case c.isNeededByChart(o):
+			put(&c.counted, o.identity()) // even the ConfigMap of a controller
 			roots = append(roots, o)
-		case c.isExempt(o): // the user vouches for its kind
+		case c.isExempt(o): // the user vouches for its kind, but not for the routes and guards in it
+			roots = append(roots, c.namedIn(o, c.routesAndGuardsOf(o), nameable)...)
 		case o.isAttached: // a policy is compared with the routes of its target, but what it names counts
 			roots = append(roots, c.namedIn(o, c.textsOf(o), nameable)...)
 		case c.hasEffectBeyondRoutes(o):
@@ -192,18 +171,14 @@ func (c *census) countFrom(objects []*object, nameable map[[2]string][]*object) 
 			continue
 		}
 		seen[o] = true
-		for _, target := range []cause.Ref{{Kind: o.Ref.Kind, Name: o.Ref.Name}, {Kind: o.Ref.Kind}, {Name: o.Ref.Name}} {
-			put(&c.targets, target)
-		}
 		if o.configures != "" { // the ConfigMap of a controller is compared key by key with the routes
 			continue
 		}
 		put(&c.counted, o.identity())
-		// Note the labels and routes that o may select or patch. Then queue the objects that o names, and the
+		// Note the labels that o may select. Then queue the objects that o names, and the
 		// policies and endpoints that are attached to o.
 		texts := c.textsOf(o)
 		c.addSelectors(o, texts)
-		c.addPatches(texts)
 		named := c.namedIn(o, texts, nameable)
 		for _, other := range named {
 			if !isRoot[other] && !c.counted[other.identity()] {
@@ -213,45 +188,6 @@ func (c *census) countFrom(objects []*object, nameable map[[2]string][]*object) 
 		objects = append(append(objects, c.attached[o.source()]...), named...)
 	}
 	return objects
-}
-
-// dataOfRoutes is no part of the search. It tells which patches of a kustomization matter: those for the ConfigMaps
-// of controllers, and for the ConfigMaps and Secrets that these or routes name. A patch may give a kind alone.
-func (c *census) dataOfRoutes() (targets map[cause.Ref]bool) {
-	var needed []*object
-	for _, o := range c.all {
-		isSettings := o.configures != "" || o.isFurtherConfigMap
-		if isSettings {
-			needed = append(needed, o)
-		}
-		if isSettings || o.isRead() && !o.is("ConfigMap") {
-			for _, l := range c.leavesOf(o, "") {
-				needed = append(needed, l.names...)
-			}
-		}
-	}
-	for _, o := range needed {
-		if o.is("ConfigMap") || o.is("Secret") {
-			put(&targets, cause.Ref{Kind: o.Ref.Kind, Name: o.Ref.Name})
-			put(&targets, cause.Ref{Kind: o.Ref.Kind})
-		}
-	}
-	if c.hasUnseenRoutes || hasDeparture(c.config.Set, "configmapgenerator") { // such a ConfigMap need not be in the files
-		put(&targets, cause.Ref{Kind: "ConfigMap"})
-	}
-	return targets
-}
-
-// addPatches records the words in patches such as those of a Flux Kustomization. Any of them may be the name
-// of a route, which would lose its patch if it were renamed.
-func (c *census) addPatches(texts []value) {
-	for _, v := range texts {
-		if strings.HasPrefix(v.path, "spec.") && strings.Contains(strings.ToLower(v.path), "patch") {
-			for _, w := range wordsIn(v.text) {
-				put(&c.patched, w)
-			}
-		}
-	}
 }
 
 // hasEffectBeyondRoutes reports whether o may affect a request in a way that the comparison of routes does not

@@ -1,11 +1,16 @@
 package unread
 
-// This file finds the values from which a chart probably makes routes. It goes by their keys alone.
+// This file finds the charts that are not rendered, and the values from which they probably make routes.
+// It goes by kinds, file names and keys alone.
 
 import (
 	"regexp"
+	"slices"
+	"strings"
 
 	"github.com/readdress/readdress/internal/document"
+	"github.com/readdress/readdress/internal/ingress/survey"
+	"github.com/readdress/readdress/route/ingress/manifests"
 )
 
 var (
@@ -15,7 +20,62 @@ var (
 	keyInText = regexp.MustCompile(`:(\s|$)|":`)
 )
 
-const whyRoutes = "such values may make routes and cannot be exempt, so render the chart on both sides and compare that"
+const (
+	whyRoutes = "such values may make routes and cannot be exempt, so render the chart on both sides and compare that"
+	whyNeeded = "a route of a chart may need it, so compare the output of helm template"
+)
+
+// HasRelease reports whether an object of set has Flux or k3s install a chart.
+func HasRelease(set *manifests.Set) bool {
+	return slices.ContainsFunc(survey.Of(set).Documents, func(doc *survey.Document[manifests.Object]) bool {
+		return doc.Object.Ref.Kind == "HelmRelease" || doc.Object.Ref.Kind == "HelmChart"
+	})
+}
+
+// IsCalledValues reports whether the path of a file says that it has the values of a chart.
+func IsCalledValues(file string) bool { return strings.Contains(strings.ToLower(file), "values") }
+
+func hasChart(set *manifests.Set) bool {
+	return HasRelease(set) || slices.ContainsFunc(survey.Of(set).Folder.Files(), IsCalledValues)
+}
+
+// isNeededByChart reports whether a route of a chart may depend on o. The chart's own templates can name anything.
+func (c *census) isNeededByChart(o *object) bool {
+	return c.isBesideChart && (o.isPassive() || o.is("ReferenceGrant") || o.is("GatewayClass") || c.isExemptOfProxy(o))
+}
+
+// routes returns the values about routes in an object of an unknown kind, such as a release or an operator's resource.
+func (o *object) routes() []value {
+	if !o.exemptible || isNetworkPolicyKind(o.Ref.Kind) {
+		return nil
+	}
+	return valuesOfRoutes(o.values())
+}
+
+// mayMakeRoutes is false for an issuer, because the route of its solver leads to a pod in its own namespace.
+func (o *object) mayMakeRoutes() bool {
+	return o.Ref.Group != "cert-manager.io" && o.Ref.Kind != "CustomResourceDefinition" && o.routes() != nil
+}
+
+// routesAndGuardsOf returns the values of o that no exemption covers.
+func (c *census) routesAndGuardsOf(o *object) []value {
+	texts := c.textsOf(o)
+	ofGuards := valuesOfGuards(texts)
+	return append(slices.DeleteFunc(texts, func(v value) bool { return !ofGuards[v.key] }), o.routes()...)
+}
+
+// destinationField matches the fields that say into which namespace some or all objects of a release go.
+var destinationField = regexp.MustCompile(`\.(targetNamespace|namespaceOverride|(destination|metadata|helm|kustomize)\.namespace)$`)
+
+// withDestinations adds those among values to the values of routes, if there are any.
+func withDestinations(routes, values []value) []value {
+	for i := 0; i < len(values) && routes != nil; i++ {
+		if destinationField.MatchString(values[i].path) {
+			routes = append(routes, values[i])
+		}
+	}
+	return routes
+}
 
 // isAboutRoutes reports whether a path has a key that speaks of routes, and is not that of an image.
 func isAboutRoutes(path string) bool {

@@ -21,9 +21,6 @@ const (
 	guardsSecret
 )
 
-// placeholder stands among those words for any variable that a tool such as Flux fills in.
-const placeholder = "${"
-
 // referentIn returns what the words in a field or an annotation of a route may name.
 func referentIn(path string) referent {
 	switch {
@@ -56,9 +53,6 @@ func (c *census) wordsOfRoutes() map[string]referent {
 		case o.isRead():
 			for _, v := range c.textsOf(o) {
 				add(v, referentIn(v.path))
-				if strings.Contains(v.text, placeholder) {
-					words[placeholder] = anyObject
-				}
 			}
 		default:
 			values := o.values()
@@ -68,10 +62,7 @@ func (c *census) wordsOfRoutes() map[string]referent {
 					add(v, guardsSecret)
 				}
 			}
-			if !o.mayDeploy() {
-				continue
-			}
-			for _, v := range valuesOfRoutes(values) {
+			for _, v := range o.routes() {
 				if loginSecretField.MatchString(v.path) {
 					add(v, guardsSecret)
 				}
@@ -113,12 +104,9 @@ func mentionsReserved(text string) bool {
 }
 
 // valuesOfGuards returns those of the values of an object that count even if its kind is exempt, by their keys.
-func (c *census) valuesOfGuards(values []value) map[string]bool {
+func valuesOfGuards(values []value) map[string]bool {
 	// A name, a kind or the path of a patch says what its neighbors are, as in {name: KEY, value: TEXT}.
 	var parents map[string]bool
-	if c.routeWords()[placeholder] != unmentioned {
-		put(&parents, "spec.postBuild")
-	}
 	for _, v := range values {
 		parent, field := cutLastField(v.path)
 		isPatch := field == "path" && strings.HasPrefix(v.text, "/") // the folder of an Application is relative

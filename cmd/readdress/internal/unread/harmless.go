@@ -72,11 +72,6 @@ func (h Harmless) hasKind(group, kind string) bool {
 	return slices.ContainsFunc(h, func(item string) bool { return covers(item, kind) || covers(item, kind+"."+group) })
 }
 
-// hasKindInAnyGroup is for the targets of a kustomization, which seldom name their group.
-func (h Harmless) hasKindInAnyGroup(kind string) bool {
-	return slices.ContainsFunc(h, func(item string) bool { return covers(item, kind) || strings.HasPrefix(item, kind+".") })
-}
-
 func (h Harmless) hasAnnotation(key string) bool {
 	return slices.ContainsFunc(h, func(item string) bool { return covers(item, key) && !kindPattern.MatchString(item) })
 }

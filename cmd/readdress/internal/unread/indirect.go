@@ -3,25 +3,20 @@ package unread
 // This file finds the objects that a route depends on, although it does not name them as it usually would.
 
 import (
-	"errors"
 	"maps"
 	"regexp"
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/cause"
-	"github.com/readdress/readdress/internal/document"
 	"github.com/readdress/readdress/internal/ingress/controllers"
 	"github.com/readdress/readdress/internal/ingress/mention"
-	"github.com/readdress/readdress/internal/ingress/survey"
-	"github.com/readdress/readdress/route/ingress/manifests"
 )
 
 // isReachedIndirectly is for an object that has an effect only if something refers to it.
 func (c *census) isReachedIndirectly(o *object) bool {
 	switch {
 	case o.is("Service"):
-		return c.isAddressed(o) || c.hasUnseenRoutes && !c.served[o.source()]
+		return c.isAddressed(o)
 	case o.is("ConfigMap"):
 		return c.definesMiddleware(o)
 	case o.is("Secret"):
@@ -29,27 +24,7 @@ func (c *census) isReachedIndirectly(o *object) bool {
 		isElsewhere := c.routeWords()[o.Ref.Name] >= anySecret && c.routeWords()[o.Ref.Namespace] != unmentioned
 		return isElsewhere || c.definesMiddleware(o)
 	}
-	return c.hasUnseenRoutes && !o.is("IngressClass")
-}
-
-// takesFromElsewhere reports whether a kustomization has a Helm chart, or other resources than those in its folder.
-func takesFromElsewhere(set *manifests.Set) bool { return hasDeparture(set, "resources", "helmcharts") }
-
-// hasDeparture reports whether a kustomization departs from its folder by one of the fields, which are in lower case.
-func hasDeparture(set *manifests.Set, fields ...string) bool {
-	return slices.ContainsFunc(Departures(set), func(d survey.Departure) bool {
-		return d.Target == cause.Ref{} && slices.Contains(fields, strings.ToLower(d.Field))
-	})
-}
-
-// Departures returns the fields of kustomizations that are not applied, whether or not a problem reports them.
-func Departures(set *manifests.Set) (list []survey.Departure) {
-	for _, p := range set.Problems {
-		if part, ok := errors.AsType[*cause.Unknown](p.Err); ok {
-			list = append(list, survey.Departure{Unknown: part, Position: document.Position(p.Position)})
-		}
-	}
-	return append(list, survey.Of(set).Departures...)
+	return false
 }
 
 var urlHost = regexp.MustCompile(`//(?:\[([:.\w]+)\]|([-.\w]+))`)
@@ -97,7 +72,7 @@ func (c *census) isAddressed(service *object) bool {
 func (c *census) definesMiddleware(o *object) bool {
 	isNamed := func(w string) bool {
 		id := controllers.TraefikID(w) + "@"
-		return c.routeWords()[id] != unmentioned || c.needs.namerOf("Middleware", anywhere, id) != ""
+		return c.routeWords()[id] != unmentioned
 	}
 	return slices.ContainsFunc(c.textsOf(o), func(v value) bool {
 		words := slices.Collect(maps.Keys(maps.Collect(mention.In(v.text))))

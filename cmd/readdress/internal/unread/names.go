@@ -66,7 +66,7 @@ func (c *census) namedIn(o *object, texts []value, objects map[[2]string][]*obje
 			if c.namespaces[w] && !words[w] {
 				namespaces = append(namespaces, w)
 			}
-			words[w], c.words[w] = true, true
+			words[w] = true
 		}
 	}
 	if len(namespaces) > maxNamespaces || o.isForCluster() && o.isForeign() {
@@ -91,7 +91,7 @@ func (c *census) byName(has func(*object) bool) map[[2]string][]*object {
 		}
 		namespace, names, id := o.Ref.Namespace, secretsOf(o), traefikWord(o)
 		if names == nil {
-			names = c.namesOf(o)
+			names = []string{o.Ref.Name}
 		}
 		if o.isForCluster() {
 			namespace = ""

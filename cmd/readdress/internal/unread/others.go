@@ -6,11 +6,8 @@ import (
 	"bytes"
 	"cmp"
 	"slices"
-	"strings"
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
-	"github.com/readdress/readdress/internal/cause"
-	"github.com/readdress/readdress/internal/ingress/survey"
 	"github.com/readdress/readdress/route/ingress"
 )
 
@@ -19,7 +16,8 @@ type Others struct{ a, b *census }
 
 // NewOthers returns the Others of a and b.
 func NewOthers(a, b *engine.Config, harmless Harmless) Others {
-	return Others{newCensus(a, harmless), newCensus(b, harmless)}
+	isBesideChart := hasChart(a.Set) || hasChart(b.Set)
+	return Others{newCensus(a, harmless, isBesideChart), newCensus(b, harmless, isBesideChart)}
 }
 
 // A Change is an object that is not the same on both sides.
@@ -70,7 +68,8 @@ func (s Others) isRejected(o *object, converted bool) bool {
 
 // compare returns the fields in which the copies of o differ.
 func (s Others) compare(o *object, was, now []*object) (fields []Field) {
-	whole := s.a.counted[o.identity()] || s.b.counted[o.identity()]
+	isLoser := s.a.losers[o.source()] || s.b.losers[o.source()]
+	whole := s.a.counted[o.identity()] || s.b.counted[o.identity()] || isLoser
 	for i := range max(len(was), len(now)) {
 		var before, after []Field
 		if i < len(was) {
@@ -85,33 +84,22 @@ func (s Others) compare(o *object, was, now []*object) (fields []Field) {
 		before, after := s.a.selectedPodLabels(was[0]), s.b.selectedPodLabels(now[0])
 		fields = append(append(fields, Missing(before, after)...), Missing(after, before)...)
 	}
-	isPatched := slices.Contains(ownKinds, o.Ref.Kind) && (s.a.patched[o.Ref.Name] || s.b.patched[o.Ref.Name])
-	comesOrGoes := (whole || isPatched) && len(was) != len(now)
+	comesOrGoes := whole && len(was) != len(now)
 	if o.is("Namespace") { // it has no effect by itself, but takes its objects with it when it goes
 		comesOrGoes = now == nil && s.b.namespaces[o.Ref.Name]
 	}
 	if comesOrGoes && fields == nil {
 		fields = []Field{{Of: o.source(), Name: "the number of its definitions"}}
 	}
-	needer := s.neederOf(was, now)
 	for i, f := range fields {
 		fields[i].Exemption = s.exemptionOf(f, slices.Concat(was, now))
-		if needer != "" && f.Why == "" {
-			fields[i].Why = whyNeeded(needer)
+		if s.b.isNeededByChart(o) && f.Why == "" {
+			fields[i].Why = whyNeeded
+		} else if isLoser {
+			fields[i].Why = whyLoser
 		}
 	}
 	return fields
-}
-
-// neederOf returns what has values that may need one of the copies on its side, or "".
-func (s Others) neederOf(was, now []*object) (needer string) {
-	for _, o := range was {
-		needer = cmp.Or(needer, s.a.neederOf(o))
-	}
-	for _, o := range now {
-		needer = cmp.Or(needer, s.b.neederOf(o))
-	}
-	return needer
 }
 
 // exemptionOf returns what exempts a field in all copies of its object, or "". If that counts
@@ -134,45 +122,4 @@ func (s Others) exemptionOf(f Field, copies []*object) string {
 func (s Others) HasBackends() bool {
 	isBackend := func(o *object) bool { return slices.Contains(workloadKinds, o.Ref.Kind) && !o.ofInstallation }
 	return slices.ContainsFunc(s.a.list, isBackend) || slices.ContainsFunc(s.b.list, isBackend)
-}
-
-// Counts reports whether a part of a kustomization may affect a request through its target.
-func (s Others) Counts(target cause.Ref) bool {
-	switch target.Kind {
-	case cause.Image:
-		return isControllersImage(target.Name)
-	case cause.Label:
-		return s.a.selects(target.Name) || s.b.selects(target.Name) || isActiveLabel(target.Name)
-	case cause.Annotation:
-		return !s.b.isHarmless(new(object), target.Name)
-	case cause.Selector:
-		return s.a.selectsOtherPods() || s.b.selectsOtherPods()
-	}
-	if isReleaseName(target.Name) && target.Kind != "ConfigMap" { // the installation may be remote
-		return true
-	}
-	if strings.ContainsAny(target.Name, `*+?|([\`) { // an expression may match any name
-		target.Name = ""
-	}
-	for kind := range strings.SplitSeq(strings.Trim(target.Kind, "^()$"), "|") {
-		target.Kind = kind
-		if s.a.counts(target) || s.b.counts(target) {
-			return true
-		}
-	}
-	return false
-}
-
-func (c *census) counts(target cause.Ref) bool {
-	switch {
-	case c.targets[target], target.Kind == "Secret" && c.routeWords()[target.Name] >= anySecret:
-		return true
-	case c.hasUnseenRoutes && target.Name == "" && slices.Contains(workloadKinds, target.Kind): // a controller may come with them
-		return true
-	case isPassiveKind("", target.Kind): // the kustomization may generate it
-		isNamed := c.words[target.Name] || c.needs.namerOf(target.Kind, pooled, target.Name) != ""
-		return isNamed && target.Name != "" || c.routeData()[target]
-	}
-	isKnown := target.Kind == "" || isHarmlessKind("", target.Kind) || survey.IsRead("", target.Kind)
-	return !isKnown && !c.harmless.hasKindInAnyGroup(target.Kind)
 }

@@ -25,14 +25,13 @@ var sectionFields = map[string]string{"Gateway": "spec.listeners.name", "HTTPRou
 
 // indexSections records the sections that objects name.
 func (x *Index) indexSections() {
-	moves := hasDeparture(x.config.Set, "namespace")
-	if takesFromElsewhere(x.config.Set) { // the routes there may name any listener
+	if hasChart(x.config.Set) { // its routes may name any listener
 		put(&x.sections, section{kind: "Gateway"})
 	}
 	for _, o := range x.all {
 		isIdle := o.isOfHarmlessKind() || o.Ref.Kind == "CustomResourceDefinition" || x.isExemptOfProxy(o)
 		if !isIdle && bytes.Contains(o.JSON, []byte(sectionName)) {
-			x.addSections(o, moves)
+			x.addSections(o)
 		}
 	}
 }
@@ -42,8 +41,8 @@ const (
 	unplaced    = "default" // the namespace of the objects that name none, and so may get any
 )
 
-// addSections records those that o names. moves says that a kustomization changes namespaces.
-func (x *Index) addSections(o *object, moves bool) {
+// addSections records those that o names.
+func (x *Index) addSections(o *object) {
 	values, known, present := o.values(), make(map[string]string), make(map[string]bool)
 	for _, v := range values {
 		present[v.path] = true
@@ -57,9 +56,6 @@ func (x *Index) addSections(o *object, moves bool) {
 		isLocal := strings.HasPrefix(parent, "spec.targetRef") && !present[parent+".namespace"]
 		if isLocal && o.Ref.Namespace != unplaced && !mention.HasPlaceholder(o.Ref.Namespace) {
 			named.namespace = o.Ref.Namespace
-		}
-		if moves {
-			named.namespace = ""
 		}
 		showsInRoutes := o.is("HTTPRoute") && cmp.Or(named.kind, "Gateway") == "Gateway"
 		switch {

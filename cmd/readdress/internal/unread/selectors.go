@@ -4,7 +4,6 @@ package unread
 
 import (
 	"regexp"
-	"slices"
 	"strings"
 )
 
@@ -87,11 +86,6 @@ func (c *census) isSelected(o *object, key string) bool {
 	return c.selected[selection{key, amongObjects}] && !o.isOfHarmlessKind()
 }
 
-// selects reports whether a selector may ask for a label of anything.
-func (c *census) selects(key string) bool {
-	return c.selected[selection{key, amongObjects}] || c.selected[selection{key, amongNamespaces}] || c.selected[selection{key, amongPods}]
-}
-
 const podLabels = "spec.template.metadata.labels."
 
 // selectedPodLabels returns the labels of the pods of a workload by which a policy may apply to them.
@@ -103,24 +97,4 @@ func (c *census) selectedPodLabels(o *object) (fields []Field) {
 		}
 	}
 	return fields
-}
-
-// findOtherPods reports whether the Service of a route asks for a label that no workload in the files
-// has. Its pods, such as those of a chart, would not get a label that kustomize adds to its selector.
-func (c *census) findOtherPods() bool {
-	has, wanted := make(map[[3]string]bool), [][3]string(nil)
-	for _, o := range c.list {
-		isBackend := o.is("Service") && c.served[o.source()]
-		if !isBackend && !slices.Contains(workloadKinds, o.Ref.Kind) {
-			continue
-		}
-		for _, v := range o.values() {
-			if key, ok := strings.CutPrefix(v.path, podLabels); ok {
-				has[[3]string{o.Ref.Namespace, key, v.text}] = true
-			} else if key, ok := strings.CutPrefix(v.path, "spec.selector."); ok && isBackend {
-				wanted = append(wanted, [3]string{o.Ref.Namespace, key, v.text})
-			}
-		}
-	}
-	return slices.ContainsFunc(wanted, func(label [3]string) bool { return !has[label] })
 }

@@ -105,23 +105,21 @@ func (c *census) fieldsOf(o *object, whole bool) (fields []Field) {
 			add(key, "annotation "+key, normal(o.Annotations[key]), mentionsReserved(key))
 		}
 	}
-	if c.isNeededAsDefault(o) {
+	if whole && o.is("IngressClass") && o.Annotations[controllers.DefaultClassAnnotation] == "true" {
 		add(controllers.DefaultClassAnnotation, "default class", "true", true)
 	}
 	if o.is("Namespace") { // its other fields belong to the cluster
 		return fields
 	}
 	values := o.values()
-	ofGuards := c.valuesOfGuards(values)
+	ofGuards := valuesOfGuards(values)
 	for _, v := range values {
 		if !o.isUsual(v) || v.path == "spec.clusterIP" && c.hosts()[v.text] {
 			add(v.path, v.key, v.text, ofGuards[v.key])
 		}
 	}
-	if o.exemptible && !isNetworkPolicyKind(o.Ref.Kind) {
-		for _, v := range withDestinations(valuesOfRoutes(values), values) {
-			fields = append(fields, Field{Of: o.source(), Name: v.path, Why: whyRoutes, key: v.key, value: v.text, ofGuard: true})
-		}
+	for _, v := range withDestinations(o.routes(), values) {
+		fields = append(fields, Field{Of: o.source(), Name: v.path, Why: whyRoutes, key: v.key, value: v.text, ofGuard: true})
 	}
 	return fields
 }

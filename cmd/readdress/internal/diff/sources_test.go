@@ -1,0 +1,141 @@
+package diff
+
+// Proofs beside what is not rendered, and beside what the files leave to a cluster.
+
+import (
+	"maps"
+	"strings"
+	"testing"
+	"testing/fstest"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/readdress/readdress/cmd/readdress/internal/engine"
+	"github.com/readdress/readdress/route/ingress/manifests"
+)
+
+// A tree has the texts of a folder by their paths.
+type tree map[string]string
+
+// with returns a copy that has one more file.
+func (files tree) with(name, text string) tree {
+	files = maps.Clone(files)
+	files[name] = text
+	return files
+}
+
+// verdictOfTree is like verdictOf for a folder, which also gets an Ingress in site.yaml.
+func verdictOfTree(t *testing.T, files tree, harmless ...string) string {
+	side := func(alternative string) *engine.Config {
+		fsys := make(fstest.MapFS)
+		for name, text := range files.with("site.yaml", ingressText("site", "nginx", "/site", "web", "")) {
+			fsys[name] = &fstest.MapFile{Data: []byte(choice.ReplaceAllString(text, alternative))}
+		}
+		set := &manifests.Set{Survey: true}
+		require.NoError(t, set.ReadFS(fsys, "."))
+		c, err := engine.Load(set, &engine.Options{Compat: true, Enforce: true})
+		require.NoError(t, err)
+		return c
+	}
+	return verdict(t, side("$1"), side("$2"), harmless...)
+}
+
+var (
+	newImage        = workload("web", "image: «a¦b»")
+	argoApplication = objectText("argoproj.io/v1alpha1", "Application", "shop", "spec: {}")
+	openedAllowList = objectText("traefik.io/v1alpha1", "Middleware", "lan, namespace: shop", "spec: {ipAllowList: {sourceRange: [«10.0.0.0/8¦0.0.0.0/0»]}}")
+)
+
+func TestBesideARendererAllFilesHaveToBeEqual(t *testing.T) {
+	for name, files := range map[string]tree{
+		"a mild kustomization": {"app/kustomization.yaml": "namespace: shop"},
+		"a chart":              {"app/Chart.yaml": "name: shop"},
+		"Flux":                 {"flux.yaml": flux("path: app")},
+		"Argo CD":              {"argo.yaml": argoApplication},
+		"one on a single side": {"argo.yaml": "«¦" + argoApplication + "»" + workload("other", "image: a")},
+	} {
+		for _, changed := range []tree{files.with("pods.yaml", newImage), files.with("app/secret.env", "A=«1¦2»")} {
+			assert.Contains(t, verdictOfTree(t, changed, "Kustomization", "Application"), "readdress does not render", name)
+		}
+		if name != "one on a single side" {
+			assert.Equal(t, "proved", verdictOfTree(t, files.with(".git/HEAD", "«a¦b»").with("app/.git", "«a¦b»")), name)
+		}
+	}
+	assert.Equal(t, "proved", verdictOfTree(t, tree{"kustomization.yaml": "resources: [site.yaml, pods.yaml]", "pods.yaml": newImage, "README": "«a¦b»"}))
+}
+
+func TestBesideARendererInAFileAllObjectsHaveToBeEqual(t *testing.T) {
+	for _, renderer := range []string{flux("path: app"), argoApplication} {
+		assert.Contains(t, verdictOf(t, renderer+newImage), "the sides differ in Deployment default/web")
+		assert.Equal(t, "proved", verdictOf(t, "# «a¦b»\n"+renderer))
+	}
+}
+
+func TestBesideAChartAllThatARouteCanNameCounts(t *testing.T) {
+	grant := objectText("gateway.networking.k8s.io/v1beta1", "ReferenceGrant", "g", "spec: {from: [{kind: HTTPRoute, namespace: «a¦b»}], to: [{kind: Service}]}")
+	for _, changed := range []string{
+		openedAllowList,
+		grant,
+		changedData("Secret", "users"),
+		changedData("ConfigMap", "pages"),
+		objectText("v1", "Service", "web", "spec: {ports: [{name: a, port: 80}, {name: b, port: «81¦82»}]}"),
+		objectText("networking.k8s.io/v1", "IngressClass", "inner", "spec: {controller: a.example/«a¦b»}"),
+	} {
+		assert.Equal(t, "proved", verdictOfTree(t, tree{"a.yaml": changed}), changed)
+		for _, chart := range []tree{
+			{"release.yaml": release("wiki", "")},
+			{"k3s.yaml": objectText("helm.cattle.io/v1", "HelmChart", "wiki", "spec: {}")},
+			{"wiki/Values.yaml.gotmpl": "replicas: 1"},
+		} {
+			assert.Contains(t, verdictOfTree(t, chart.with("a.yaml", changed), "Helm*"), "a route of a chart may need it", "%v\n%s", chart, changed)
+			assert.Equal(t, "proved", verdictOfTree(t, chart.with("a.yaml", newImage)), chart)
+		}
+	}
+}
+
+func TestFilesThatMayHaveValuesCount(t *testing.T) {
+	const changed = "replicas: «1¦2»"
+	for _, c := range []struct {
+		files  tree
+		counts bool
+	}{
+		{tree{"prod/values.yaml": changed}, true},
+		{tree{"values/prod.txt": changed}, true},
+		{tree{"prod.yaml": changed}, false},
+		{tree{"prod.yaml": changed, "release.yaml": release("wiki", "")}, true},
+		{tree{"README.md": changed, "release.yaml": release("wiki", "")}, false},
+	} {
+		assert.Equal(t, c.counts, strings.Contains(verdictOfTree(t, c.files), "may have the values of a chart"), c.files)
+	}
+}
+
+func TestAnExemptionDoesNotCoverTheRoutesInAnObject(t *testing.T) {
+	operated := objectText("example.com/v1", "Wiki", "w, namespace: shop", "spec: {ingress: {middlewares: [lan]}}")
+	expectProof(t, false, operated+openedAllowList, "Wiki")
+	expectProof(t, true, operated+changedData("Secret", "database, namespace: shop"), "Wiki")
+	expectProof(t, false, release("wiki", "targetNamespace: «a¦b», values: {ingress: {enabled: true}}"), "HelmRelease")
+	expectProof(t, true, release("wiki", "targetNamespace: «a¦b», values: {replicas: «1¦2»}"), "HelmRelease")
+}
+
+func TestALoserCountsUnlessTheFilesShowItsAge(t *testing.T) {
+	withTLS := func(text, secret string) string {
+		return strings.Replace(text, "spec: {", "spec: {tls: [{hosts: [h.example], secretName: "+secret+"}], ", 1)
+	}
+	for ages, proved := range map[[2]string]bool{
+		{"", ""}: false,
+		{"", ", creationTimestamp: '2020-01-01T00:00:00Z'"}:                                            false,
+		{", creationTimestamp: '2020-01-01T00:00:00Z'", ", creationTimestamp: '2021-01-01T00:00:00Z'"}: true,
+	} {
+		winner := ingressText("a"+ages[0], "nginx", "/", "web", "")
+		expectProof(t, proved, winner+ingressText("b"+ages[1], "nginx", "/", "«old¦new»", ""))
+		expectProof(t, proved, withTLS(winner, "first")+withTLS(ingressText("b"+ages[1], "nginx", "/b", "web", ""), "«old¦new»"))
+	}
+}
+
+func TestANewPathUnderALimitForEachRouteIsNotProved(t *testing.T) {
+	const limited = "traefik.ingress.kubernetes.io/router.middlewares: default-slow@kubernetescrd"
+	slow := objectText("traefik.io/v1alpha1", "Middleware", "slow", "spec: {rateLimit: {average: 10}}")
+	expectProof(t, false, slow+ingressText("a", "traefik", "/", "web", limited)+"«¦"+ingressText("b", "traefik", "/b", "web", limited)+"»")
+	expectProof(t, true, slow+ingressText("«a¦b»", "traefik", "/", "web", limited))
+}

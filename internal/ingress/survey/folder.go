@@ -1,0 +1,73 @@
+package survey
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"io"
+	"io/fs"
+	"sync"
+)
+
+// A Folder is a directory that a Set has read. A nil Folder has no files.
+type Folder struct {
+	FS fs.FS
+	// Unrendered is the name of a Chart.yaml or of a kustomization that is not plain, or "".
+	Unrendered string
+	// WithoutObjects has the paths of the YAML and JSON files in which no object has a name.
+	WithoutObjects map[string]bool
+
+	walk  sync.Once
+	files []string
+}
+
+// LacksObjects reports whether a file is among f.WithoutObjects.
+func (f *Folder) LacksObjects(file string) bool { return f != nil && f.WithoutObjects[file] }
+
+// Unknown stands for contents that could not be read. They equal no others.
+const Unknown = "\x00unknown"
+
+// Files returns the paths of all files but those of Git. A directory that cannot be listed counts as one.
+func (f *Folder) Files() []string {
+	if f == nil {
+		return nil
+	}
+	f.walk.Do(func() { _ = fs.WalkDir(f.FS, ".", f.add) }) // add returns no error
+	return f.files
+}
+
+func (f *Folder) add(name string, d fs.DirEntry, err error) error {
+	switch {
+	case err == nil && d.Name() == ".git" && d.IsDir():
+		return fs.SkipDir
+	case err != nil, d.Name() != ".git" && !d.IsDir():
+		f.files = append(f.files, name)
+	}
+	return nil
+}
+
+// Digests identifies the contents of the wanted files, by their paths.
+func (f *Folder) Digests(isWanted func(file string) bool) map[string]string {
+	digests := make(map[string]string)
+	for _, file := range f.Files() {
+		if isWanted(file) {
+			digests[file] = f.digest(file)
+		}
+	}
+	return digests
+}
+
+func (f *Folder) digest(name string) string {
+	if info, err := fs.Stat(f.FS, name); err != nil || !info.Mode().IsRegular() { // a pipe could block for ever
+		return Unknown
+	}
+	file, err := f.FS.Open(name)
+	if err != nil {
+		return Unknown
+	}
+	defer file.Close()
+	hash := sha256.New()
+	if _, err := io.Copy(hash, file); err != nil {
+		return Unknown
+	}
+	return fmt.Sprintf("%x", hash.Sum(nil))
+}
