@@ -13,9 +13,7 @@ import (
 	"github.com/readdress/readdress/internal/test/optin"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
-	"github.com/readdress/readdress/route/ingress/contour"
 	"github.com/readdress/readdress/route/ingress/dialects"
-	"github.com/readdress/readdress/route/ingress/gateway"
 	"github.com/readdress/readdress/route/ingress/manifests"
 	"github.com/readdress/readdress/route/ingress/site"
 )
@@ -298,30 +296,10 @@ type methodOnly string
 func (m methodOnly) Method() string             { return string(m) }
 func (methodOnly) Header(string) (string, bool) { return "", false }
 
-// An opening is a kind of slip after which a guarded path is open although there is an error. Each is
-// listed under "What stays open" in docs/gateway/policies.md.
-type opening struct {
-	file string // what the names of the guardedFiles begin with
-	code ingress.Code
-	keys []string // of the lines in which the slip is made; nil stands for all
-}
-
-var openings = []opening{
-	{"HTTPRoute", gateway.CodeHostname, nil},                                 // an invalid hostname
-	{"HTTPRoute", manifests.CodeObject, []string{"rules"}},                   // the rules of an HTTPRoute are misplaced
-	{"HTTPRoute", gateway.CodeBackend, []string{"filters"}},                  // a filter has become a backend
-	{"HTTPProxy", contour.CodeRoute, []string{"ipAllowPolicy", "cidr"}},      // a guard has become a route
-	{"HTTPProxy", contour.CodeCondition, []string{"services"}},               // a route has become a condition
-	{"HTTPProxy", contour.CodeInclude, []string{"kind", "metadata", "name"}}, // an include does not find its object
-	{"HTTPProxy", contour.CodeHost, []string{"fqdn"}},                        // a root has no host
-	{"", manifests.CodeObject, []string{"kind"}},                             // an object has no kind
-	{"ConfigMap", manifests.CodeObject, []string{"metadata", "data"}},        // a ConfigMap has the key twice
-}
-
 func TestNoSlipWithAnErrorOpensAGuardedPathHeavy(t *testing.T) {
 	optin.Heavy.Require(t)
 	const path = "/admin/users"
-	opts, isNeeded := &dialects.Options{Enforce: admitAll}, make([]bool, len(openings))
+	opts := &dialects.Options{Enforce: admitAll}
 	for _, f := range guardedFiles {
 		s, ownErrors := loadErrors(opts, append(slices.Clip(f.others), f.guard)...)
 		require.False(t, isOpen(s, path), f.name)
@@ -331,17 +309,9 @@ func TestNoSlipWithAnErrorOpensAGuardedPathHeavy(t *testing.T) {
 				continue // nothing says any longer which requests are meant
 			}
 			s, codes := loadErrors(opts, append(slices.Clip(f.others), text)...)
-			if len(codes) == 0 || slices.Equal(codes, ownErrors) || !isOpen(s, path) {
-				continue
-			}
-			i := slices.IndexFunc(openings, func(o opening) bool {
-				isOfLine := o.keys == nil || slices.Contains(o.keys, key)
-				return strings.HasPrefix(f.name, o.file) && slices.Contains(codes, o.code) && isOfLine
-			})
-			if assert.GreaterOrEqual(t, i, 0, "%s is open despite the errors %v:\n%s", path, codes, text) {
-				isNeeded[i] = true
+			if len(codes) > 0 && !slices.Equal(codes, ownErrors) {
+				assert.False(t, isOpen(s, path), "%s is open despite the errors %v:\n%s", path, codes, text)
 			}
 		}
 	}
-	assert.NotContains(t, isNeeded, false, "remove the opening here and from the manual")
 }

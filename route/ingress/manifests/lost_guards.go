@@ -128,7 +128,7 @@ var otherGuardFields = strings.Fields("frontend caCertificateRefs basicAuth dige
 
 // mentionsGuard reports whether o has the key of a guard at any depth.
 func (o *Object) mentionsGuard() (found bool) {
-	mayConfigure := cmp.Or(meantKind(o.Ref), o.Ref.Kind) == "ConfigMap" && (o.Ref.Name == "" || o.configures(nil) != "")
+	mayConfigure := cmp.Or(meantKind(o.Ref), o.Ref.Kind, "ConfigMap") == "ConfigMap" && (o.Ref.Name == "" || o.configures(nil) != "")
 	o.eachField(func(_, name string, value *document.Node) {
 		text := meantText(value)
 		isLabel := value.Kind() != document.Object && value.Kind() != document.List
