@@ -139,14 +139,14 @@
 //   - A ConfigMap, Secret, Middleware or Service counts if a route or an object that counts names
 //     it, as a controller's flag or valuesFrom does. A Service with an outside address and no route
 //     always counts.
-//   - Beside a HelmRelease, a HelmChart or a file with "values" in its path, every Service, Secret,
-//     ConfigMap, Middleware, class and ReferenceGrant counts. So does that file and, beside a release,
+//   - Beside a HelmRelease, a HelmChart, a helmfile or a data file with "values" in its path, every Service,
+//     Secret, ConfigMap, Middleware, class and ReferenceGrant counts. So does that file and, beside a release,
 //     every YAML or JSON file without objects.
 //   - The values of an unread object look like routes below a key that has ingress, route or gateway
 //     in its name, unless they are below image or in a NetworkPolicy. What they name counts, and so do
 //     all IngressClasses and ReferenceGrants.
-//   - A route that another shadows counts as a whole, and so does a host's second certificate, unless
-//     both objects have a creationTimestamp.
+//   - A route that another shadows counts as a whole, and so do a host's second certificate and the
+//     name of the winner, unless both objects have a creationTimestamp.
 //   - A Namespace counts by its annotations, by the labels that a selector asks for, and if it is
 //     removed while objects remain in it.
 //   - Any other kind always counts. Examples are HelmRelease, Certificate, SealedSecret and NetworkPolicy.
@@ -158,7 +158,7 @@
 //   - The labels of a route or of a workload's pods count if the selector of a policy or a
 //     controller's flag may ask for them.
 //
-// Beside a kustomization that does more than list the files below it, a Chart.yaml, a Flux Kustomization or
+// Beside a kustomization that gets a note, a Chart.yaml, a Flux Kustomization or
 // an Application of Argo CD, everything counts: all files of two folders but those of Git, or all objects of
 // two files or pipes. No exemption changes that.
 //

@@ -111,17 +111,29 @@ func (in *inputs) load(env *environment) (*engine.Config, error) {
 	if err != nil {
 		return nil, err
 	}
-	var errs []error
+	var notes, errs []error
 	for _, p := range config.Set.Problems {
-		switch {
+		switch skipped := (&manifests.Error{Position: p.Position, Detail: p.Detail}); {
 		case p.Code != manifests.CodeUnreadable && p.Code != manifests.CodeUnrendered:
 		case p.Severity == ingress.Note:
-			say(env.stderr, "%v: %s", p.Position, p.Detail)
+			notes = append(notes, skipped)
 		default:
-			errs = append(errs, &manifests.Error{Position: p.Position, Detail: p.Detail})
+			errs = append(errs, skipped)
 		}
 	}
-	return config, errors.Join(errs...)
+	for _, note := range firstFew(notes) {
+		say(env.stderr, "%v", note)
+	}
+	return config, errors.Join(firstFew(errs)...)
+}
+
+// firstFew shortens a list about the files of a large repository.
+func firstFew(list []error) []error {
+	const most = 10
+	if len(list) <= most {
+		return list
+	}
+	return append(list[:most], fmt.Errorf("and %d more: run readdress lint -all to see them", len(list)-most))
 }
 
 // loadPartly compiles the files, which are manifests or one file of rules or entries.

@@ -77,15 +77,8 @@ type Backend struct {
 	Fault  string
 	Advice string // may be empty
 	Quoted string // the name or port that is at fault, as the manifest has it
-	// Lacking is set if the Service lacks the port.
-	Lacking *Port
-}
-
-// A Port is one of a Service, by its number or by its name.
-type Port struct {
-	Namespace, Service string
-	Number             int
-	Name               string
+	// Lacking is the Service, if that lacks the port.
+	Lacking *Ref
 }
 
 func (e *Backend) Error() string { return e.Fault }

@@ -39,6 +39,9 @@ type Override struct {
 // Sent returns the value that kubectl sends.
 func (o *Override) Sent() *Node { return o.sent }
 
+// HasOverrides reports whether f has any.
+func (f *File) HasOverrides() bool { return len(f.overrides) > 0 }
+
 // Override returns the one for a member of n, or nil.
 func (f *File) Override(n *Node, name string) *Override {
 	return f.overrides[member{n.collection, name}]

@@ -1,6 +1,10 @@
 package ingress
 
-import "fmt"
+import (
+	"fmt"
+	"slices"
+	"strings"
+)
 
 // The refusal of files that may have lost a guard.
 
@@ -15,7 +19,8 @@ type LostGuardError struct {
 
 // Error returns the position and the cause.
 func (e *LostGuardError) Error() string {
-	text := "nothing is served, because a guard may be lost: " + e.Cause.Error()
+	parts := []string{"nothing is served, because a guard may be lost", e.Cause.Source.String(), e.Cause.Origin.Key, e.Cause.Detail}
+	text := strings.Join(slices.DeleteFunc(parts, func(part string) bool { return part == "" }), ": ")
 	if e.Line == 0 {
 		return text
 	}

@@ -193,7 +193,7 @@ func (c *Cluster) Resolve(namespace string, ref BackendRef) (Backend, []Problem)
 		if b.Service.Port == 0 {
 			why := fault("port %.64q of Service %s is not known", ref.PortName, ref.Service)
 			why.Advice, why.Quoted = "write its number", ref.PortName
-			why.Lacking = &cause.Port{Namespace: namespace, Service: ref.Service, Name: ref.PortName}
+			why.Lacking = &cause.Ref{Kind: "Service", Namespace: namespace, Name: ref.Service}
 			return invalid(CodeUnresolvedPort, why)
 		}
 		if !known {
@@ -207,7 +207,7 @@ func (c *Cluster) Resolve(namespace string, ref BackendRef) (Backend, []Problem)
 		return invalid(CodeUnknownPort, cause.Backend{Fault: fmt.Sprintf("%d is not a valid port", ref.Port), Advice: "write 1 to 65535"})
 	case known && !slices.ContainsFunc(info.Ports, func(p ServicePort) bool { return p.Number == ref.Port }):
 		why := fault("Service %s has no port %d", ref.Service, ref.Port)
-		why.Lacking = &cause.Port{Namespace: namespace, Service: ref.Service, Number: ref.Port}
+		why.Lacking = &cause.Ref{Kind: "Service", Namespace: namespace, Name: ref.Service}
 		return invalid(CodeUnknownPort, why)
 	}
 	b.Upstream = ref.Service + "." + namespace + ".svc." + c.domain() + ":" + strconv.Itoa(b.Service.Port)

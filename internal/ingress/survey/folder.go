@@ -5,23 +5,25 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"path"
 	"sync"
 )
 
 // A Folder is a directory that a Set has read. A nil Folder has no files.
 type Folder struct {
-	FS fs.FS
+	FS   fs.FS
+	Name string // the last element of its path, as it was given
 	// Unrendered is the name of a Chart.yaml or of a kustomization that is not plain, or "".
 	Unrendered string
-	// WithoutObjects has the paths of the YAML and JSON files in which no object has a name.
-	WithoutObjects map[string]bool
+	// Manifests has the paths of the kustomizations, and of the files in which an object has a name.
+	Manifests map[string]bool
 
 	walk  sync.Once
 	files []string
 }
 
-// LacksObjects reports whether a file is among f.WithoutObjects.
-func (f *Folder) LacksObjects(file string) bool { return f != nil && f.WithoutObjects[file] }
+// HasObjects reports whether a file is among f.Manifests.
+func (f *Folder) HasObjects(file string) bool { return f != nil && f.Manifests[file] }
 
 // Unknown stands for contents that could not be read. They equal no others.
 const Unknown = "\x00unknown"
@@ -57,6 +59,12 @@ func (f *Folder) Digests(isWanted func(file string) bool) map[string]string {
 }
 
 func (f *Folder) digest(name string) string {
+	target, err := fs.ReadLink(f.FS, name)
+	if err == nil && !path.IsAbs(target) && fs.ValidPath(path.Join(path.Dir(name), target)) {
+		if info, err := fs.Stat(f.FS, name); err == nil && info.IsDir() {
+			return "link to " + target // whose files are compared under their own paths
+		}
+	}
 	if info, err := fs.Stat(f.FS, name); err != nil || !info.Mode().IsRegular() { // a pipe could block for ever
 		return Unknown
 	}

@@ -1,6 +1,8 @@
 package survey_test
 
 import (
+	"os"
+	"path/filepath"
 	"testing"
 	"testing/fstest"
 
@@ -47,4 +49,13 @@ func TestIsRead(t *testing.T) {
 		assert.False(t, survey.IsRead("serving.knative.dev", kind), kind)
 	}
 	assert.False(t, survey.IsRead("", "Pod"))
+}
+
+func TestALinkToADirectoryIsKnownOnlyInsideTheFolder(t *testing.T) {
+	dir := t.TempDir()
+	require.NoError(t, os.Mkdir(filepath.Join(dir, "docs"), 0o755))
+	require.NoError(t, os.Symlink("docs", filepath.Join(dir, "inside")))
+	require.NoError(t, os.Symlink("..", filepath.Join(dir, "outside")))
+	folder := &survey.Folder{FS: os.DirFS(dir)}
+	assert.Equal(t, map[string]string{"inside": "link to docs", "outside": survey.Unknown}, folder.Digests(func(string) bool { return true }))
 }

@@ -74,6 +74,7 @@ func TestFilesAreRefusedOnlyIfTheyMayHaveLostAGuard(t *testing.T) {
 		fmt.Sprintf(listenerSet, "tls: {option: {}}"):                 true,
 		fmt.Sprintf(listenerSet, "tls: {options: {}}"):                false,
 		fmt.Sprintf(configMap, "ConfigMa", "whitelist-source-range"):  true,
+		fmt.Sprintf(configMap, "ConfigMa", "block-cidrs"):             true,
 		fmt.Sprintf(configMap, "ConfigMap", "whitelist-source-rang"):  true,
 		fmt.Sprintf(configMap, "ConfigMap", "whitelist-source-range"): false,
 		fmt.Sprintf(configMap, "ConfigMap", "proxy-real-ip-cid"):      false,
@@ -257,6 +258,7 @@ func TestWhichHeadersAnUnsupportedDirectiveWithholds(t *testing.T) {
 		{"nginx", nginx("proxy_set_header X-Forwarded-For $other;"), "", ""},
 		{"nginx", nginx("proxy_set_header Content-Type $other;"), "", ""},
 		{"nginx", nginx("set $to $http_destination; proxy_set_header Destination $to;"), "", ""},
+		{"nginx", nginx("set $user $http_x_user; proxy_set_header X-User $user_verified;"), "", "X-User"},
 		{"nginx", nginx(`more_set_input_headers -r "X-User: $other";`), "", "X-User"},
 		{"nginx", nginx(`if ($other) { more_set_input_headers "X-User: a" "Authorization: b"; }`), "", "X-User"},
 		{"haproxy", haproxy("del-header X-User if { req.hdr(X-User) -m found }"), "", "X-User"},
@@ -290,4 +292,9 @@ func TestAnIngressOfAnotherControllerClaimsNoHost(t *testing.T) {
 		s, _ := dialects.Load(set, cluster, &dialects.Options{HostOwners: true})
 		assert.Equal(t, want, outcomeOf(t, s, "http://shop.example/"), mapped)
 	}
+}
+
+func TestAnotherLetterCaseDoesNotPassAFixedRefusal(t *testing.T) {
+	s, _ := loadText(t, ingressText("web", "nginx", "/", "web", "")+ingressText("admin", "nginx", "/admin", "unused", "@configuration-snippet: 'return 403;'"), nil)
+	assert.Equal(t, "400", outcomeOf(t, s, "http://shop.example/Admin"))
 }

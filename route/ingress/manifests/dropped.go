@@ -129,6 +129,9 @@ func (o *Object) addMisplacedGuards(data map[string]string) {
 
 // isGuardOfConfigMap reports whether a setting keeps clients out in the ConfigMap of some controller.
 func isGuardOfConfigMap(key, value string) bool {
+	if slices.Contains([]string{"block-cidrs", "block-user-agents", "block-referers"}, key) { // which no annotation has
+		return value != ""
+	}
 	for _, c := range []*dialect.Controller{dialect.IngressNginx, dialect.HAProxyTech, dialect.HAProxyIngress, dialect.NginxOrg} {
 		if c.HasGuard(map[string]string{c.Prefixes[0] + strings.TrimPrefix(key, "global-"): value}) {
 			return true

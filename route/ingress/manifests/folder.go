@@ -69,8 +69,8 @@ func (f *folder) readAll() error {
 			f.noteUnlisted(file)
 			f.excuseData(file, s.Problems[firstOfFile:])
 		}
-		if !slices.ContainsFunc(s.byFile[f.show(file)], func(o *surveyed) bool { return o.Ref.Name != "" }) {
-			put(&f.forTool.WithoutObjects, file, true)
+		if slices.ContainsFunc(s.byFile[f.show(file)], func(o *surveyed) bool { return o.Ref.Name != "" }) {
+			put(&f.forTool.Manifests, file, true)
 		}
 	}
 	hasSources, sourceErrs := f.reportSources(files)
@@ -94,6 +94,7 @@ func (f *folder) findSources(files []string) {
 			f.forTool.Unrendered = cmp.Or(f.forTool.Unrendered, f.show(file))
 		case slices.Contains(kustomizationNames, name):
 			f.addKustomization(file)
+			put(&f.forTool.Manifests, file, true)
 		}
 	}
 	f.compareResources(files)
@@ -108,8 +109,11 @@ func (f *folder) reportSources(files []string) (mayHaveRoutes bool, errs []error
 			mayHaveRoutes = mayHaveRoutes || anyMatters(g.sketches)
 		}
 	}
+	if i := slices.IndexFunc(f.ordered, func(k *kustomization) bool { return k.departure == opaque }); i >= 0 {
+		// Each may affect any request, but one is enough to say so for all.
+		mayHaveRoutes, f.ordered[i].sketches = true, []sketch{{matters: true}}
+	}
 	for _, k := range f.ordered {
-		mayHaveRoutes = mayHaveRoutes || k.departure == opaque
 		if k.departure == opaque && !s.Survey {
 			errs = append(errs, &Error{k.Position, k.Detail})
 		} else if k.departure != plain {
@@ -128,7 +132,7 @@ func (f *folder) reportSources(files []string) (mayHaveRoutes bool, errs []error
 			}
 		}
 	}
-	f.forTool.FS, s.forTool().Folder = f.fsys, &f.forTool
+	f.forTool.FS, f.forTool.Name, s.forTool().Folder = f.fsys, path.Base(f.show(".")), &f.forTool
 	return mayHaveRoutes, errs
 }
 

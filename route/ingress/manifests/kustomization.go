@@ -5,6 +5,7 @@ package manifests
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"path"
 	"slices"
@@ -50,7 +51,7 @@ func (k *kustomization) depart(how departure, at *document.Node, what string) {
 		k.Position = Position(k.file.Position(at))
 	}
 	if how == opaque {
-		k.Severity, k.sketches = ingress.Warning, []sketch{{matters: true}} // it may affect any request
+		k.Severity = ingress.Warning
 	}
 	k.departure = how
 	k.Detail = "the kustomization " + what + ", and is not applied: use the output of kubectl kustomize " +
@@ -64,23 +65,27 @@ func (f *folder) addKustomization(file string) {
 	text, isRead := readText(f.fsys, file)
 	parsed, err := document.Parse(f.show(file), []byte(text))
 	if !isRead || err != nil || len(parsed.Documents) != 1 || parsed.Documents[0].Kind() != document.Object {
-		k.depart(opaque, nil, "cannot be read")
+		k.depart(opaque, nil, "is not a single valid YAML mapping")
 		return
 	}
 	k.file = parsed
+	isSeen := make(map[string]bool)
 	for key, value := range parsed.Documents[0].Members() {
 		name := strings.ToLower(key.Text())
 		switch {
-		case key.Kind() == document.Invalid:
+		case key.Kind() == document.Invalid, isSeen[name], parsed.HasOverrides(): // kustomize lets one of the two win
 			k.depart(opaque, key, "has a key twice")
 		case (name == "resources" || name == "bases") && value.Kind() != document.List && !value.IsNull():
 			k.depart(opaque, key, "has resources that are no list")
-		case slices.Contains(plainFields, name), value.IsNull(), value.Kind() == document.List && value.Item(0) == nil:
-		case slices.Contains(mildFields, name) && !setsOtherFields(value):
+		case slices.Contains(plainFields, name), isEmpty(value):
+		case slices.Contains(mildFields, name) && setsOtherFields(value):
+			k.depart(opaque, key, "has "+key.Text()+" with fields")
+		case slices.Contains(mildFields, name):
 			k.depart(mild, key, "has the field "+key.Text())
 		default:
 			k.depart(opaque, key, "has the field "+shellWord(key.Text()[:min(len(key.Text()), 64)]))
 		}
+		isSeen[name] = true
 		for item := range value.Items() {
 			if name == "resources" || name == "bases" {
 				put(&k.resources, path.Join(k.dir, item.Text()), item)
@@ -89,6 +94,13 @@ func (f *folder) addKustomization(file string) {
 			}
 		}
 	}
+}
+
+func isEmpty(n *document.Node) bool {
+	for range n.Members() {
+		return false
+	}
+	return n.IsNull() || n.Kind() == document.Object || n.Kind() == document.List && n.Item(0) == nil
 }
 
 // setsOtherFields reports whether an item of a list, as of labels, says into which fields it is written.
@@ -129,7 +141,7 @@ func (f *folder) compareResources(files []string) {
 			item := k.resources[name]
 			switch {
 			case path.IsAbs(item.Text()), !isFile[name] && f.kustomizations[name] == nil:
-				k.depart(opaque, item, "has a resource that is not among the files")
+				k.depart(opaque, item, fmt.Sprintf("lists %.128q, which is no YAML or JSON file and no kustomization in the folder that is read", item.Text()))
 			case f.owner(name) != k:
 				k.depart(mild, item, "has a resource from another folder")
 			}

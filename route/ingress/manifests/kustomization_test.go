@@ -43,7 +43,7 @@ func judge(t *testing.T, kustomization string) (level string) {
 func TestAKustomizationIsJudgedByTheNamesOfItsFields(t *testing.T) {
 	const all = "resources: [web.yaml, api]\n"
 	for level, texts := range map[string][]string{
-		"": {all, "kind: Kustomization\nResources: [./web.yaml]\nbases: [api/]", all + "patches: []\nnamespace:"},
+		"": {all, "kind: Kustomization\nResources: [./web.yaml]\nbases: [api/]", all + "patches: []\nnamespace:\ncommonAnnotations: {}"},
 		"note": {
 			"resources: [web.yaml]", "resources: [api]", "resources: [web.yaml, api, ../base]", "resources: [web.yaml, api/api.yaml, api]",
 			all + "namespace: a", all + "namePrefix: a", all + "NameSuffix: a", all + "commonLabels: {a: b}", all + "labels: [{pairs: {a: b}}]",
@@ -52,6 +52,7 @@ func TestAKustomizationIsJudgedByTheNamesOfItsFields(t *testing.T) {
 		"warning": {
 			"resources: [../../outside]", "resources: [missing.yaml]", "resources: ['https://example.com/web.yaml']", "resources: [/web.yaml]",
 			"resources: web.yaml", "resources: [", "", "- web.yaml", all + "---\npatches: [a]", all + "resources: [web.yaml]",
+			all + "Resources: [web.yaml]", all + "<<: {resources: [web.yaml]}",
 			all + "labels: [{pairs: {a: b}, Fields: [{path: metadata/annotations}]}]", all + "namespace: a\nfuture: 1",
 		},
 	} {

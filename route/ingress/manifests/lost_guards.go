@@ -14,7 +14,6 @@ import (
 
 	"github.com/readdress/readdress/internal/cause"
 	"github.com/readdress/readdress/internal/document"
-	"github.com/readdress/readdress/internal/ingress/controllers"
 	"github.com/readdress/readdress/internal/inspect"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/contour"
@@ -136,7 +135,7 @@ func (o *Object) mentionsGuard() (found bool) {
 		isOfListener := name == "type" && text == "ExternalAuth" || strings.HasSuffix(name, "/tls-terminate-mode") && strings.Contains(text, "MUTUAL")
 		isAnnotation := dialect.GuardsAmong(map[string]string{name: text}) != nil || dialect.GuardsService(name, text)
 		isSetting := mayConfigure && isGuardOfConfigMap(name, text)
-		found = found || isField || isOfListener || (isAnnotation || isSetting) && !controllers.AdmitsEveryone(text)
+		found = found || isField || isOfListener || isAnnotation || isSetting
 	})
 	return found
 }

@@ -46,6 +46,7 @@ func (s *Set) Read(name string, r io.Reader) error {
 	}
 	s.reportBareLists(objects[0].file)
 	s.reportStrayAliases(objects)
+	s.recordMerged(objects[0].file)
 	objects[0].file.Documents = nil
 	for _, o := range objects {
 		usable := len(s.objects)

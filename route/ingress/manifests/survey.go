@@ -263,7 +263,7 @@ func (s *Set) kustomizationBehind(o *surveyed, p Problem) *gap {
 	case p.Code == CodeDuplicate:
 		other = s.objectAt(s.byRef[identity(o.Ref)].Position())
 	case isOfBackend && backend.Lacking != nil:
-		other = s.used(ingress.Source{Kind: "Service", Namespace: backend.Lacking.Namespace, Name: backend.Lacking.Service})
+		other = s.used(ingress.Source{Kind: "Service", Namespace: backend.Lacking.Namespace, Name: backend.Lacking.Name})
 	case len(p.Related) > 0:
 		other = s.used(p.Related[0])
 	}

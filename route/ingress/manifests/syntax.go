@@ -50,9 +50,6 @@ func (v validator) checkSyntax(earlier []Problem) {
 		c.isReported[p.Position] = true
 	}
 	c.check(v.root(), "", false)
-	if len(c.hasMergeNote) > 0 && v.set.Survey {
-		put(&v.set.forTool().Merged, v.Source().String(), digestAsSent(v.file, v.root()))
-	}
 }
 
 // check takes the name of the field whose value n is.

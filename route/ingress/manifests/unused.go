@@ -23,7 +23,8 @@ func (o *Object) withJSON() *Object {
 		return o
 	}
 	standIn := *o
-	standIn.JSON = fmt.Appendf(nil, `{"contents": %q}`, digestAsSent(o.file, o.root()))
+	digest, _ := digestAsSent(o.file, o.root())
+	standIn.JSON = fmt.Appendf(nil, `{"contents": %q}`, digest)
 	standIn.err = nil
 	return &standIn
 }

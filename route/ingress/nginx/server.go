@@ -379,7 +379,7 @@ func (o *object) certificateScope() string {
 // older Ingress has any. If the proxy does not enforce them, they close those paths.
 func (s *server) addCertificate(o *object) {
 	scope := o.certificateScope()
-	isOptional := o.annotations[prefix+"auth-tls-verify-client"] == "optional"
+	isOptional := o.annotations[prefix+"auth-tls-verify-client"] == "optional" && o.annotations[prefix+"auth-tls-match-cn"] == ""
 	if o.lacksCertificateCheck && !isOptional && s.uncheckedBy[scope] == nil {
 		s.uncheckedBy = with(s.uncheckedBy, scope, o)
 	}

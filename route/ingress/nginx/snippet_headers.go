@@ -135,8 +135,8 @@ func (r *snippetReader) withhold(header dialect.Replacement, p *ingress.Problem)
 		r.variables = append([][]string{}, setVariable.FindAllStringSubmatch(r.text, maxWithheld)...)
 	}
 	for _, set := range r.variables { // as in set $target $http_destination
-		if strings.Contains(header.Value, set[1]) {
-			header.Value += " " + set[2]
+		if header.Value == set[1] {
+			header.Value = set[2]
 		}
 	}
 	r.withheld = append(r.withheld, header.Withhold(p)...)

@@ -28,7 +28,7 @@ func (p *spellings) addRoute(r *Route) {
 	p.counts = p.counts || r.counts
 	p.addReserved(r.Entry.Pattern.Path)
 	owners := r.targets()
-	if owners == nil { // a fixed refusal stands for any backend of its namespace
+	if owners == nil || r.Entry.Response.Refuses() { // a fixed refusal stands for any backend of its namespace
 		owners = []ingress.Target{{Namespace: r.Entry.Source.Namespace}}
 	}
 	for _, owner := range owners {

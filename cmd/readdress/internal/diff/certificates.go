@@ -4,6 +4,7 @@ package diff
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -141,6 +142,9 @@ func keyringsOf(c *engine.Config) map[string]*keyring {
 				k.secrets[cert.Host], k.owners[cert.Host] = cert.String(), cert.Of
 			case mayWin && k != all[allAddresses] && !k.named[[2]string{cert.Host, cert.String()}]:
 				k.secrets[cert.Host] += " or " + cert.String()
+				if owner != cert.Of {
+					k.secrets[cert.Host] += fmt.Sprintf(" (if %v is older than %v)", cert.Of, owner)
+				}
 			}
 			k.named[[2]string{cert.Host, cert.String()}] = true
 		}

@@ -59,6 +59,7 @@ func (d *Diff) CompareInput(port int) {
 		}
 	}
 	d.changed = changes.byObject
+	d.compareOtherAges(port)
 }
 
 // HasSameText reports whether both sides have the object of a source with the same content. It
@@ -169,5 +170,24 @@ func (d *Diff) compareUnprotected(port int) {
 		d.Gaps = append(d.Gaps, Gap{Reason: fmt.Sprintf("%s, and then %.512v", reason, report.Found[0])})
 	} else if len(report.Gaps) > 0 {
 		d.Gaps = append(d.Gaps, Gap{Host: report.Gaps[0].Host, Reason: reason + ", and then " + report.Gaps[0].Reason})
+	}
+}
+
+// compareOtherAges adds a gap if the two are equal only because names stand in for the ages of their objects.
+func (d *Diff) compareOtherAges(port int) {
+	if !d.Proved() || d.Converted != nil || d.A.Objects == nil || d.B.Objects == nil {
+		return
+	}
+	objects := slices.AppendSeq(slices.Collect(maps.Keys(d.A.Dated())), maps.Keys(d.B.Dated()))
+	if !slices.ContainsFunc(objects, func(o ingress.Source) bool { return !d.HasSameText(o) }) {
+		return
+	}
+	own := New(d.A.WithAgesReversed(), d.B.WithAgesReversed())
+	if own.A == d.A && own.B == d.B {
+		return
+	}
+	if found := analysis.Compare(own.A.Served(), own.B.Served(), own.options(port)).Found; len(found) > 0 {
+		const reason = "two objects compete, and the files do not say which is older, so remove that conflict first: if the later name is the older, then %.512v"
+		d.Gaps = append(d.Gaps, Gap{Reason: fmt.Sprintf(reason, found[0])})
 	}
 }

@@ -21,7 +21,7 @@ type record = survey.Record[manifests.Object]
 // compareMerged returns a gap for each object that changes, and in which kubectl lets another merged value win.
 func compareMerged(was, now *record) (gaps []Gap) {
 	for _, object := range differingKeys(was.Merged, now.Merged) {
-		const reason = "%s changes, and kubectl reads a << in it differently from readdress: write the merged values out, as readdress lint says"
+		const reason = "%.256s changes, and kubectl reads a << in it differently from readdress: write the merged values out"
 		gaps = append(gaps, Gap{Reason: fmt.Sprintf(reason, object)})
 	}
 	return gaps
@@ -41,12 +41,14 @@ func compareUnrendered(was, now *record) (_ Gap, found bool) {
 // compareValuesFiles returns a gap for each changed file that may have the values of a chart.
 func compareValuesFiles(a, b *manifests.Set) (gaps []Gap) {
 	was, now := survey.Of(a), survey.Of(b)
-	hasRelease := unread.HasRelease(a) || unread.HasRelease(b)
-	mayHaveValues := func(file string) bool {
-		isData := slices.Contains([]string{".yaml", ".yml", ".json"}, strings.ToLower(path.Ext(file)))
-		return unread.IsCalledValues(file) || hasRelease && isData && (was.Folder.LacksObjects(file) || now.Folder.LacksObjects(file))
+	hasRelease := cmp.Or(unread.ReleaseOf(a), unread.ReleaseOf(b)) != ""
+	digests := func(folder *survey.Folder) map[string]string {
+		return folder.Digests(func(file string) bool {
+			isData := slices.Contains([]string{".yaml", ".yml", ".json"}, strings.ToLower(path.Ext(file)))
+			return unread.IsCalledValues(folder, file) || hasRelease && isData && !folder.HasObjects(file)
+		})
 	}
-	for _, file := range differingKeys(was.Folder.Digests(mayHaveValues), now.Folder.Digests(mayHaveValues)) {
+	for _, file := range differingKeys(digests(was.Folder), digests(now.Folder)) {
 		const reason = "the sides differ in %.256s, which may have the values of a chart: compare the output of helm template"
 		gaps = append(gaps, Gap{Reason: fmt.Sprintf(reason, file)})
 	}
@@ -76,7 +78,7 @@ func firstChange(was, now *record) string {
 	case was.Folder == nil && now.Folder == nil:
 		changed = differingKeys(objectsOf(was), objectsOf(now))
 	case was.Folder == nil || now.Folder == nil:
-		return "that only one is a folder"
+		return "their form, because only one is a folder"
 	default:
 		changed = differingKeys(was.Folder.Digests(all), now.Folder.Digests(all))
 	}

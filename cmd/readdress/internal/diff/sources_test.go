@@ -3,6 +3,7 @@ package diff
 // Proofs beside what is not rendered, and beside what the files leave to a cluster.
 
 import (
+	"fmt"
 	"maps"
 	"strings"
 	"testing"
@@ -101,9 +102,12 @@ func TestFilesThatMayHaveValuesCount(t *testing.T) {
 		counts bool
 	}{
 		{tree{"prod/values.yaml": changed}, true},
-		{tree{"values/prod.txt": changed}, true},
+		{tree{"values/prod.yaml.gotmpl": changed}, true},
+		{tree{"docs/values.md": changed}, false},
+		{tree{"property-values/pods.yaml": newImage}, false},
 		{tree{"prod.yaml": changed}, false},
 		{tree{"prod.yaml": changed, "release.yaml": release("wiki", "")}, true},
+		{tree{"prod.yaml": changed, "helmfile.yaml.gotmpl": "releases: []"}, true},
 		{tree{"README.md": changed, "release.yaml": release("wiki", "")}, false},
 	} {
 		assert.Equal(t, c.counts, strings.Contains(verdictOfTree(t, c.files), "may have the values of a chart"), c.files)
@@ -131,6 +135,10 @@ func TestALoserCountsUnlessTheFilesShowItsAge(t *testing.T) {
 		expectProof(t, proved, winner+ingressText("b"+ages[1], "nginx", "/", "«old¦new»", ""))
 		expectProof(t, proved, withTLS(winner, "first")+withTLS(ingressText("b"+ages[1], "nginx", "/b", "web", ""), "«old¦new»"))
 	}
+	expectProof(t, true, ingressText("a", "nginx", "/api/(.*)", "web", "N@rewrite-target: /$1")+ingressText("«b¦c»", "nginx", "/static", "web", ""))
+	renamed := ingressText("«a¦b»", "nginx", "/", "web", "")
+	expectProof(t, false, renamed+ingressText("c", "nginx", "/", "other", ""))
+	expectProof(t, false, withTLS(renamed, "first")+withTLS(ingressText("c", "nginx", "/c", "web", ""), "second"))
 }
 
 func TestANewPathUnderALimitForEachRouteIsNotProved(t *testing.T) {
@@ -138,4 +146,22 @@ func TestANewPathUnderALimitForEachRouteIsNotProved(t *testing.T) {
 	slow := objectText("traefik.io/v1alpha1", "Middleware", "slow", "spec: {rateLimit: {average: 10}}")
 	expectProof(t, false, slow+ingressText("a", "traefik", "/", "web", limited)+"«¦"+ingressText("b", "traefik", "/b", "web", limited)+"»")
 	expectProof(t, true, slow+ingressText("«a¦b»", "traefik", "/", "web", limited))
+}
+
+func TestAValueThatOnlyKubectlMergesCountsInAnyDocument(t *testing.T) {
+	const web = "{kind: Ingress, metadata: {name: web}, spec: {ingressClassName: nginx%s}}"
+	plain := fmt.Sprintf(web, "")
+	expectProof(t, false, "---\n{kind: List, items: ["+plain+"], <<: {items: [«¦"+fmt.Sprintf(web, ", rules: []")+"»]}}\n")
+	expectProof(t, false, "---\n"+plain+"\n---\n"+fmt.Sprintf(web, ", <<: {ingressClassName: «a¦b»}")+"\n")
+}
+
+func TestAChangeThatAnotherOrderOfAgesWouldShowIsNotProved(t *testing.T) {
+	route := func(name, expression, service string) string {
+		rule := "{matches: [{path: {type: RegularExpression, value: '" + expression + "'}}], backendRefs: [{name: " + service + ", port: 80}]}"
+		return objectText("gateway.networking.k8s.io/v1", "HTTPRoute", name, "spec: {rules: ["+rule+"]}")
+	}
+	expectProof(t, false, route("a", "/(x|y)", "web")+route("b", "/(y|x)", "«old¦new»"))
+	expectProof(t, true, route("a", "/(x|y)", "web")+route("«b¦c»", "/(v|w)", "other"))
+	expectProof(t, false, ingressText("a", "nginx", "/", "web", "N@server-alias: b.example")+
+		strings.Replace(ingressText("b", "nginx", "/", "other", "«¦N@server-alias: b.example»"), "h.example", "c.example", 1))
 }

@@ -3,12 +3,10 @@
 package engine
 
 import (
-	"cmp"
 	"maps"
 	"slices"
 	"strings"
 	"sync"
-	"time"
 
 	"github.com/readdress/readdress/internal/inspect/indialects"
 	"github.com/readdress/readdress/rewrite"
@@ -120,24 +118,6 @@ func (c *Config) AsGateway() {
 	if len(c.Refusals) > 0 {
 		c.site, c.Problems, c.Refusals = c.refused, slices.Concat(c.Problems, c.Refusals), nil
 	}
-}
-
-// Dated returns the routes that have a creationTimestamp. Among the others, a name stands in for the age.
-func (c *Config) Dated() map[ingress.Source]bool {
-	dated := make(map[ingress.Source]bool)
-	add := func(kind, namespace, name string, created time.Time) {
-		dated[ingress.Source{Kind: kind, Namespace: cmp.Or(namespace, "default"), Name: name}.Object()] = !created.IsZero()
-	}
-	for _, in := range c.Objects.Ingresses {
-		add("Ingress", in.Namespace, in.Name, in.Created)
-	}
-	for _, r := range c.Objects.HTTPRoutes {
-		add("HTTPRoute", r.Namespace, r.Name, r.Created)
-	}
-	for _, p := range c.Objects.HTTPProxies {
-		add("HTTPProxy", p.Namespace, p.Name, p.Created)
-	}
-	return dated
 }
 
 // DialectOf returns the dialect that has read an Ingress, or "".

@@ -32,7 +32,7 @@ var (
 
 // RestrictedBalancers returns the Balancers among the objects of c.
 func RestrictedBalancers(c *engine.Config) (list []Balancer) {
-	for _, o := range newCensus(c, nil, false).list {
+	for _, o := range newCensus(c, nil, "").list {
 		if !o.ofInstallation || !o.is("Service") {
 			continue
 		}

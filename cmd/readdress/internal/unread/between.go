@@ -40,21 +40,24 @@ func (x *Index) winners() (fields []Field) {
 	return fields
 }
 
-const whyLoser = "it loses to another object only by its name, whereas a cluster prefers the older, so remove the conflict first"
+const whyRival = "only its name decides between it and another object, whereas a cluster prefers the older, so remove the conflict first"
 
-// losersByName returns the objects that another one is in the way of, unless the files show which is older.
-func (x *Index) losersByName() (losers map[ingress.Source]bool) {
+// rivalsByName returns the objects that another one is in the way of, and those others, unless the files show
+// which is older. Any change to a loser may be served, and a winner that is renamed becomes the newest.
+func (x *Index) rivalsByName() (losers, winners map[ingress.Source]bool) {
 	dated := x.config.Dated()
 	for _, p := range x.config.Problems {
-		for i := 0; i < len(p.Related) && traits.Has(p.Code, traits.Rivalry); i++ {
+		isContest := traits.Has(p.Code, traits.Rivalry) && !traits.Has(p.Code, traits.Quirk) // a quirk applies whatever the ages are
+		for i := 0; i < len(p.Related) && isContest; i++ {
 			loser, winner := p.Source.Object(), p.Related[i].Object()
 			isDecided := dated[loser] && dated[winner]
 			if loser != winner && loser.Kind == winner.Kind && !isDecided && !x.config.Apart(p.Source, p.Related[i]) {
 				put(&losers, loser)
+				put(&winners, winner)
 			}
 		}
 	}
-	return losers
+	return losers, winners
 }
 
 // scopesOf returns the hosts and the Services of an Ingress.

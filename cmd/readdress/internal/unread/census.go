@@ -34,16 +34,16 @@ type census struct {
 
 	counted map[ingress.ObjectRef]bool // the result of the search: the objects that count
 
-	rejected   map[ingress.Source]ingress.Severity // the objects that Kubernetes would reject
-	served     map[ingress.Source]bool             // the objects that have routes, and their Services
-	losers     map[ingress.Source]bool             // see losersByName
-	addresses  map[string]bool                     // the classes and Gateways that have routes
-	namespaces map[string]bool                     // the namespaces that have objects
+	rejected        map[ingress.Source]ingress.Severity // the objects that Kubernetes would reject
+	served          map[ingress.Source]bool             // the objects that have routes, and their Services
+	losers, leaders map[ingress.Source]bool             // see rivalsByName
+	addresses       map[string]bool                     // the classes and Gateways that have routes
+	namespaces      map[string]bool                     // the namespaces that have objects
 
 	namers map[ingress.ObjectRef]*object // for an object that is no root, the object that names it
 
-	// isBesideChart is set if a chart that is not rendered may have routes, which may name anything.
-	isBesideChart bool
+	// chart names a release or a file of values on either side, or is "". Its routes may name anything.
+	chart string
 
 	selected   map[selection]bool         // the labels for which a selector may ask (selectors.go)
 	hosts      func() map[string]bool     // the hosts of the URLs in routes, which may name Services
@@ -52,8 +52,8 @@ type census struct {
 
 // newCensus gathers the facts, and then runs two searches: from the installations, and from all other roots.
 // The order matters: countOtherRoots has to know the whole installation, because no part of that can be exempt.
-func newCensus(config *engine.Config, harmless Harmless, isBesideChart bool) *census {
-	c := &census{Index: New(config, harmless), copies: make(map[ingress.ObjectRef][]*object), isBesideChart: isBesideChart}
+func newCensus(config *engine.Config, harmless Harmless, chart string) *census {
+	c := &census{Index: New(config, harmless), copies: make(map[ingress.ObjectRef][]*object), chart: chart}
 	c.namers = make(map[ingress.ObjectRef]*object)
 	c.hosts = sync.OnceValue(c.hostsOfRoutes)
 	c.routeWords, c.list = sync.OnceValue(c.wordsOfRoutes), slices.Clone(c.all)
@@ -73,7 +73,7 @@ func newCensus(config *engine.Config, harmless Harmless, isBesideChart bool) *ce
 	markInstallation(c.list)
 	c.countInstallation()
 	c.countOtherRoots()
-	c.losers = c.losersByName()
+	c.losers, c.leaders = c.rivalsByName()
 	return c
 }
 
@@ -133,14 +133,15 @@ var supportKinds = strings.Fields("ServiceAccount Role ClusterRole PersistentVol
 func (c *census) countOtherRoots() {
 	var roots []*object
 	nameable := c.byName((*object).isPassive)
-	hasUnseenRoutes := c.isBesideChart || slices.ContainsFunc(c.list, (*object).mayMakeRoutes)
+	hasUnseenRoutes := c.chart != "" || slices.ContainsFunc(c.list, (*object).mayMakeRoutes)
 	for _, o := range c.list {
 		if c.writesSecretOfGuard(o) { // such as a SealedSecret with the passwords of a login
 			o.exemptible = false
 		}
 		switch {
 		case o.is("Endpoints"), o.is("EndpointSlice") && o.isAttached: // compared with their Service, if at all
-		case hasUnseenRoutes && (o.is("ReferenceGrant") || o.is("IngressClass")): // what it names need not count
+		case hasUnseenRoutes && (o.is("ReferenceGrant") || o.is("IngressClass")):
+			// Those routes may need it without naming it. It is no root, because what it names need not count.
 			put(&c.counted, o.identity())
 		case c.isNeededByChart(o):
 			put(&c.counted, o.identity()) // even the ConfigMap of a controller

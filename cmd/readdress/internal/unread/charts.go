@@ -4,6 +4,7 @@ package unread
 // It goes by kinds, file names and keys alone.
 
 import (
+	"path"
 	"regexp"
 	"slices"
 	"strings"
@@ -22,26 +23,46 @@ var (
 
 const (
 	whyRoutes = "such values may make routes and cannot be exempt, so render the chart on both sides and compare that"
-	whyNeeded = "a route of a chart may need it, so compare the output of helm template"
+	whyNeeded = "a route of a chart may need it, so compare the output of helm template in place of %.256s"
 )
 
-// HasRelease reports whether an object of set has Flux or k3s install a chart.
-func HasRelease(set *manifests.Set) bool {
-	return slices.ContainsFunc(survey.Of(set).Documents, func(doc *survey.Document[manifests.Object]) bool {
-		return doc.Object.Ref.Kind == "HelmRelease" || doc.Object.Ref.Kind == "HelmChart"
-	})
+// ReleaseOf names an object or a file of set that has Flux, k3s or Helmfile install a chart, or returns "".
+func ReleaseOf(set *manifests.Set) string {
+	for _, file := range survey.Of(set).Folder.Files() {
+		if strings.HasPrefix(path.Base(file), "helmfile.") {
+			return file
+		}
+	}
+	for _, doc := range survey.Of(set).Documents {
+		if kind := doc.Object.Ref.Kind; kind == "HelmRelease" || kind == "HelmChart" {
+			return doc.Object.Source().String()
+		}
+	}
+	return ""
 }
 
-// IsCalledValues reports whether the path of a file says that it has the values of a chart.
-func IsCalledValues(file string) bool { return strings.Contains(strings.ToLower(file), "values") }
+// dataFile matches the name of a file of YAML or JSON, and that of a template for one, such as values.yaml.gotmpl.
+var dataFile = regexp.MustCompile(`(?i)\.(ya?ml|json)[^/]*$`)
 
-func hasChart(set *manifests.Set) bool {
-	return HasRelease(set) || slices.ContainsFunc(survey.Of(set).Folder.Files(), IsCalledValues)
+// IsCalledValues reports whether the path of a file in folder says that it has the values of a chart.
+func IsCalledValues(folder *survey.Folder, file string) bool {
+	return strings.Contains(strings.ToLower(path.Join(folder.Name, file)), "values") && dataFile.MatchString(file) && !folder.HasObjects(file)
+}
+
+// chartOf names a release or a file of values in set, or returns "".
+func chartOf(set *manifests.Set) string {
+	folder := survey.Of(set).Folder
+	for _, file := range folder.Files() {
+		if IsCalledValues(folder, file) {
+			return file
+		}
+	}
+	return ReleaseOf(set)
 }
 
 // isNeededByChart reports whether a route of a chart may depend on o. The chart's own templates can name anything.
 func (c *census) isNeededByChart(o *object) bool {
-	return c.isBesideChart && (o.isPassive() || o.is("ReferenceGrant") || o.is("GatewayClass") || c.isExemptOfProxy(o))
+	return c.chart != "" && (o.isPassive() || o.is("ReferenceGrant") || o.is("GatewayClass") || c.isExemptOfProxy(o))
 }
 
 // routes returns the values about routes in an object of an unknown kind, such as a release or an operator's resource.

@@ -5,6 +5,7 @@ package unread
 import (
 	"bytes"
 	"cmp"
+	"fmt"
 	"slices"
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
@@ -16,8 +17,8 @@ type Others struct{ a, b *census }
 
 // NewOthers returns the Others of a and b.
 func NewOthers(a, b *engine.Config, harmless Harmless) Others {
-	isBesideChart := hasChart(a.Set) || hasChart(b.Set)
-	return Others{newCensus(a, harmless, isBesideChart), newCensus(b, harmless, isBesideChart)}
+	chart := cmp.Or(chartOf(b.Set), chartOf(a.Set))
+	return Others{newCensus(a, harmless, chart), newCensus(b, harmless, chart)}
 }
 
 // A Change is an object that is not the same on both sides.
@@ -68,8 +69,8 @@ func (s Others) isRejected(o *object, converted bool) bool {
 
 // compare returns the fields in which the copies of o differ.
 func (s Others) compare(o *object, was, now []*object) (fields []Field) {
-	isLoser := s.a.losers[o.source()] || s.b.losers[o.source()]
-	whole := s.a.counted[o.identity()] || s.b.counted[o.identity()] || isLoser
+	isRival := s.a.losers[o.source()] || s.b.losers[o.source()] || len(was) != len(now) && (s.a.leaders[o.source()] || s.b.leaders[o.source()])
+	whole := s.a.counted[o.identity()] || s.b.counted[o.identity()] || isRival
 	for i := range max(len(was), len(now)) {
 		var before, after []Field
 		if i < len(was) {
@@ -94,9 +95,9 @@ func (s Others) compare(o *object, was, now []*object) (fields []Field) {
 	for i, f := range fields {
 		fields[i].Exemption = s.exemptionOf(f, slices.Concat(was, now))
 		if s.b.isNeededByChart(o) && f.Why == "" {
-			fields[i].Why = whyNeeded
-		} else if isLoser {
-			fields[i].Why = whyLoser
+			fields[i].Why = fmt.Sprintf(whyNeeded, s.b.chart)
+		} else if isRival {
+			fields[i].Why = whyRival
 		}
 	}
 	return fields

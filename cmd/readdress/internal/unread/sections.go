@@ -25,7 +25,7 @@ var sectionFields = map[string]string{"Gateway": "spec.listeners.name", "HTTPRou
 
 // indexSections records the sections that objects name.
 func (x *Index) indexSections() {
-	if hasChart(x.config.Set) { // its routes may name any listener
+	if chartOf(x.config.Set) != "" { // its routes may name any listener
 		put(&x.sections, section{kind: "Gateway"})
 	}
 	for _, o := range x.all {
