@@ -181,6 +181,8 @@ func TestAGuardThatNobodyReadsClosesItsPath(t *testing.T) {
 		foreign + ", @allowlist-source-range: 0.0.0.0/0": "500",
 		misspelled + ", " + onlyOffice:                   "500",
 
+		`@auth-tls-verify-client: "on"`:                           "500",
+		`@auth-tls-verify-client: "off"`:                          "web",
 		"haproxy.org/allow-list: 0.0.0.0/0":                       "web",
 		"haproxy.org/backend-config-snippet: 'http-request deny'": "500",
 		"haproxy.org/backend-config-snippet: 'option httplog'":    "web",

@@ -5,6 +5,7 @@ package guard_test
 import (
 	"fmt"
 	"net/http"
+	"net/http/httptest"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -182,17 +183,28 @@ func TestALimitIsWrappedOnceAndServesOtherRoutesToo(t *testing.T) {
 	}
 }
 
-// These are the rows of "Spellings that are not covered" in docs/gateway/policies.md.
-func TestRemediesForSpellingsThatAreNotCovered(t *testing.T) {
-	for _, c := range []struct{ target, usual, remedy string }{
-		{"/?a=c&a=b", `when: {query: [{name: a, value: b}]}`, `when: {query: [{name: a, test: Present}]}`},
+func TestAPathThatIsEscapedTwiceAndARepeatedKey(t *testing.T) {
+	const entries = `[{upstream: "x:1"}, {path: /login, upstream: "x:1", policies: [%[1]s]},
+		{path: /search, when: {query: [{name: a, value: b}]}, upstream: "x:1", policies: [%[1]s]}]`
+	for _, target := range []string{"/x/%252e%252e/login", "/%256cogin", "/login%252Fx", "/search?a=c&a=b", "/search?a=c&%61=b"} {
+		assert.Equal(t, []int{400}, serveFile(t, fmt.Sprintf(entries, onlyOffice)).statuses(target), target)
+		assert.Equal(t, []int{200, 429}, serveFile(t, fmt.Sprintf(entries, perHour(1))).statuses(target, target), target)
+	}
+	for _, target := range []string{"/files/a%2520b", "/100%25", "/search?a=c&a=d", "/news?a=c&a=b"} {
+		assert.Equal(t, []int{200}, serveFile(t, fmt.Sprintf(entries, onlyOffice)).statuses(target), target)
+	}
+}
+
+func TestHEADDoesNotPassAGuardForGET(t *testing.T) {
+	const guarded = `{path: /admin, when: {methods: [GET]}, upstream: "x:1", policies: [` + onlyOffice + `]}`
+	for others, want := range map[string]int{
+		`{upstream: "x:1"}`: 400,
+		`{upstream: "y:1"}`: 200,
+		`{path: /admin, when: {methods: [HEAD]}, upstream: "x:1"}`: 200,
 	} {
-		for policy, refusal := range map[string]int{perHour(1): 429, onlyOffice: 403} {
-			for entry, want := range map[string]int{c.usual: 200, c.remedy: refusal} {
-				r := serveFile(t, `[{upstream: "x:1"}, {`+entry+`, upstream: "x:1", policies: [`+policy+`]}]`)
-				assert.Equal(t, want, r.statuses(c.target, c.target)[1], "%s with %s", entry, policy)
-			}
-		}
+		r := serveFile(t, "["+guarded+", "+others+"]")
+		assert.Equal(t, want, r.do(httptest.NewRequest("HEAD", "/admin", nil)).Code, others)
+		assert.NotEqual(t, 400, r.do(httptest.NewRequest("HEAD", "/news", nil)).Code, others)
 	}
 }
 

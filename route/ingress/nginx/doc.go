@@ -26,10 +26,10 @@
 // Expressions and the prefixes that compete with them are tried from the longest
 // to the shortest. Compat always has the controller's order, which measures each path
 // as it is written. Strict measures a prefix in disguise by its prefix alone, so a
-// longer expression such as /(.+) gets the requests of /api/?(.*).
+// longer expression such as /([a-z]+) gets the requests of /api/?(.*).
 //
 // Strict makes an exception for a catch-all, which is an expression that matches every
-// path, such as /?(.*) or /()(.*). A prefix in disguise whose whole text is longer than
+// path, such as /?(.*) or /()(.*), or is /(.+). A prefix in disguise whose whole text is longer than
 // the catch-all's precedes it, as in the controller, if all of these conditions hold:
 //
 //   - The catch-all and all that Strict would try after it, including a default backend,

@@ -12,6 +12,7 @@ package nginx
 
 import (
 	"cmp"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -75,10 +76,15 @@ func overtakeCatchAll(sorted []*location) {
 	}
 }
 
-// isCatchAll reports whether l is routed as an expression, and matches every path.
+// isCatchAll reports whether l is routed as an expression, and matches every path, or all but "/" as /(.+) does.
 func (l *location) isCatchAll() bool {
-	return l.pattern.Type == route.Regex && l.expr != nil && l.expr.MatchesAll()
+	if l.pattern.Type != route.Regex || l.expr == nil {
+		return false
+	}
+	return l.expr.MatchesAll() || allButRoot.MatchString(l.text)
 }
+
+var allButRoot = regexp.MustCompile(`^/(?:\(\))?(?:\.\+|\(\.\+\))\$?$`)
 
 // isRoutedBySnippet reports whether l is a block, has clauses, or has a server-snippet that rewrites or
 // redirects. The controller would apply that to the whole host, and Strict only to the paths of its Ingress.

@@ -20,12 +20,14 @@ type spellings struct {
 	reserved   string                              // the characters in their paths that a client could escape
 	params     []string                            // the query parameters that they test
 	counts     bool                                // one of them is an expression that counts characters; see spelling.Counts
+	namesGET   bool                                // one of them is only for some methods, and GET is among those
 	mixed      spelling.MixedSegments              // of their templates
 	beginnings spelling.Beginnings[ingress.Target] // of their paths
 }
 
 func (p *spellings) addRoute(r *Route) {
 	p.counts = p.counts || r.counts
+	p.namesGET = p.namesGET || slices.Contains(r.Entry.When.Methods, "GET")
 	p.addReserved(r.Entry.Pattern.Path)
 	owners := r.targets()
 	if owners == nil || r.Entry.Response.Refuses() { // a fixed refusal stands for any backend of its namespace
@@ -43,7 +45,7 @@ func (p *spellings) addRoute(r *Route) {
 }
 
 func (p *spellings) addAll(other *spellings) {
-	p.counts = p.counts || other.counts
+	p.counts, p.namesGET = p.counts || other.counts, p.namesGET || other.namesGET
 	p.addReserved(other.reserved)
 	p.beginnings.AddAll(&other.beginnings)
 	if p.mixed == nil && other.mixed != nil {
@@ -74,7 +76,7 @@ type reading struct {
 	url     rewrite.URL
 	method  string // in capitals, or "" for the request's own
 	counted bool   // its path comes from spelling.Counted, and means something only to a route that counts
-	rare    bool   // it comes from spelling.RareReadings, or has another letter case
+	rare    bool   // it counts only for what the Service of the request protects
 }
 
 // readings returns the other ways to read r, for which d is the decision, before and after its
@@ -84,13 +86,24 @@ func (p *spellings) readings(d *Decision, r *Request) []reading {
 	if d.located.Path != d.Client.Path {
 		list = p.appendReadings(list, &d.Client, d.Route)
 	}
-	// Some backends, such as Flask, take the method "delete" for DELETE.
+	// Some backends, such as Flask, take the method "delete" for DELETE. Most answer HEAD with their handler
+	// for GET, so it is read as GET unless its own route names methods.
 	method := r.method()
-	if capitals := strings.ToUpper(method); capitals != method {
-		for _, read := range slices.Concat(list, []reading{{url: d.located}, {url: d.Client}}) {
-			read.method = capitals
-			list = append(list, read)
-		}
+	capitals := strings.ToUpper(method)
+	if capitals != method {
+		list = appendWithMethod(list, d, capitals, false)
+	}
+	if capitals == "HEAD" && p.namesGET && len(d.Route.Entry.When.Methods) == 0 {
+		list = appendWithMethod(list, d, "GET", true)
+	}
+	return list
+}
+
+// appendWithMethod appends the readings so far, and the request's own URLs, with another method.
+func appendWithMethod(list []reading, d *Decision, method string, rare bool) []reading {
+	for _, read := range slices.Concat(list, []reading{{url: d.located}, {url: d.Client}}) {
+		read.method, read.rare = method, read.rare || rare
+		list = append(list, read)
 	}
 	return list
 }
@@ -140,6 +153,12 @@ func (p *spellings) appendVariants(list []reading, u *rewrite.URL, paths []strin
 		return list
 	}
 	if query := spelling.Query(u.RawQuery, p.params); query != u.RawQuery {
+		for _, path := range append(paths, u.Path) {
+			add(path, query, false)
+		}
+	}
+	if query := spelling.LastValues(u.RawQuery, p.params); query != u.RawQuery {
+		rare = true // an open page may well take several values
 		for _, path := range append(paths, u.Path) {
 			add(path, query, false)
 		}

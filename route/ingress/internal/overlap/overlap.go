@@ -10,6 +10,7 @@ package overlap
 import (
 	"cmp"
 	"iter"
+	"math"
 	"regexp"
 	"slices"
 	"strings"
@@ -17,6 +18,7 @@ import (
 
 	"github.com/readdress/readdress/internal/escape"
 	"github.com/readdress/readdress/internal/regex"
+	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress/internal/sizes"
 	"github.com/readdress/readdress/route/ingress/internal/spelling"
@@ -94,8 +96,9 @@ func (p *Path) LiteralSegments() int {
 func (p *Path) prepare() {
 	p.compile.Do(func() {
 		p.Beginning()
-		// The small sizes of entries would not do, because a Cluster may have raised them.
-		p.table, _ = route.NewTable([]route.Route[bool]{{Pattern: route.Pattern{Path: p.Of.Path, Type: p.Of.Type}}}, nil)
+		// The entry has passed the limits of its Cluster, which may be above the defaults.
+		unlimited := &route.Options{Regexp: rewrite.RegexpLimits{PatternBytes: math.MaxInt32, Instructions: math.MaxInt32}}
+		p.table, _ = route.NewTable([]route.Route[bool]{{Pattern: route.Pattern{Path: p.Of.Path, Type: p.Of.Type}}}, unlimited)
 		if below := strings.TrimSuffix(p.samples[0], "/") + "/~"; p.matches(below) {
 			p.samples = append(p.samples, below)
 		}

@@ -14,3 +14,10 @@ func TestALargeExpressionCoversItsPaths(t *testing.T) {
 		t.Error("the expression does not cover /admin")
 	}
 }
+
+func TestAnExpressionBeyondTheDefaultLimitsIsJudged(t *testing.T) {
+	large := &Path{Of: &route.Pattern{Path: "/(admin|" + strings.Repeat("z", 5000) + ")", Type: route.Regex}}
+	if !large.Covers(&Path{Of: &route.Pattern{Path: "/admin/users"}}) {
+		t.Error("the expression does not cover /admin/users")
+	}
+}

@@ -3,6 +3,8 @@ package spelling
 // Readings that take two servers, or an Input that keeps dot-segments.
 
 import (
+	"net/url"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -20,6 +22,10 @@ func RareReadings(p string) (list []string) {
 			list = append(appendResolved(list, Decode("/"+rest)), Readings("/"+rest, "")...)
 		}
 	}
+	if strings.Contains(p, "%25") && escapedEscape.MatchString(p) { // each of two servers may decode the path
+		once := escapedEscape.ReplaceAllString(p, "%$1")
+		list = append(appendResolved(list, Decode(once)), Readings(once, Reserved)...)
+	}
 	// One server may decode the path, and the next drop its parameters, which a backslash may or may not end.
 	hasSemicolon := strings.Contains(p, ";") || strings.Contains(p, "%3B") || strings.Contains(p, "%3b")
 	if hasSemicolon {
@@ -27,6 +33,31 @@ func RareReadings(p string) (list []string) {
 		list = appendResolved(list, parameters.ReplaceAllString(Decode(p), ""))
 	}
 	return slices.Compact(list)
+}
+
+var escapedEscape = regexp.MustCompile(`%25([[:xdigit:]]{2})`)
+
+// LastValues returns query as PHP and Rails read the parameters with the given names, which take the last value of a
+// repeated key. Those pairs are put first. A query without such a key is returned without allocating.
+func LastValues(query string, names []string) string {
+	read := query
+	for _, name := range names {
+		last, count := "", 0
+		for pair := range strings.SplitSeq(query, "&") {
+			if key, _, _ := strings.Cut(pair, "="); isKey(key, name) {
+				last, count = pair, count+1
+			}
+		}
+		if count > 1 {
+			read = last + "&" + read
+		}
+	}
+	return read
+}
+
+func isKey(written, name string) bool {
+	decoded, err := url.QueryUnescape(written) // which allocates only for an escape
+	return err == nil && decoded == name
 }
 
 // hasDotSegment can only be true for a path that was cleaned with rewrite.KeepDotSegments.
