@@ -19,6 +19,9 @@ import (
 func readConfig(text string) (config, error) {
 	c := config{Namespace: "default"}
 	err := rewriteyaml.Unmarshal([]byte(text), &c)
+	if err == nil && c.Namespace == "" {
+		err = errors.New("the namespace is empty: write the one that the proxy runs in, or leave the key out for default")
+	}
 	return c, err
 }
 

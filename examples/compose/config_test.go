@@ -42,6 +42,7 @@ func TestASlipIsRefused(t *testing.T) {
 	for text, complaint := range map[string]string{
 		"routes: [{host: , path: /, backends: [{name: a, weight: 1}]}]": `line 1: "host" has no value`,
 		"routes: [{path: /, backends: [{name: a, weight: 0.5}]}]":       `line 1: "weight" is 0.5`,
+		`namespace: ""`: "the namespace is empty",
 	} {
 		assert.ErrorContains(t, run(io.Discard, text, ""), complaint)
 	}

@@ -84,6 +84,7 @@ func (l *loader) load(file string, data []byte) (*config, error) {
 	if err := l.readUsers(); err != nil {
 		return nil, err
 	}
+	data = bytes.ReplaceAll(data, []byte("\n\uFEFF"), []byte("\n")) // the byte-order marks of files that were joined
 	set := new(manifests.Set)
 	err := set.Read(file, bytes.NewReader(data))
 	switch {

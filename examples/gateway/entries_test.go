@@ -8,6 +8,7 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -97,4 +98,11 @@ func TestEntriesOfTheGuideHaveNoFinding(t *testing.T) {
 	stderr, err := program("-once", "-manifest", "entries.yaml", "-enforce", "-htpasswd", "staff="+users).CombinedOutput()
 	assert.NoError(t, err)
 	assert.Empty(t, string(stderr))
+}
+
+func TestJoinedFilesMayEachHaveAByteOrderMark(t *testing.T) {
+	c := mustLoad(t, new(loader), "\uFEFF- {upstream: 'x:1'}\n\uFEFF- {path: /a, upstream: 'y:1'}\n")
+	if n := len(slices.Collect(c.site.Routes())); n != 2 {
+		t.Errorf("there are %d routes, want 2", n)
+	}
 }

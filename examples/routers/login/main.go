@@ -179,6 +179,7 @@ func (l *formLogin) newProxy(target *url.URL) http.Handler {
 	mapBack := proxy.ModifyResponse
 	proxy.ModifyResponse = func(res *http.Response) error {
 		varyByCookie(res.Header)
+		res.Header["Set-Cookie"] = slices.DeleteFunc(res.Header["Set-Cookie"], l.setsOurCookie)
 		return mapBack(res)
 	}
 	// The backend may make an open page for the user too. A guard without open paths makes every response private.
@@ -190,6 +191,13 @@ func (l *formLogin) newProxy(target *url.URL) http.Handler {
 		}
 		proxy.ServeHTTP(w, r)
 	})
+}
+
+// setsOurCookie finds a line with which a backend could log its visitors out, or in as somebody else. Some browsers
+// send a cookie without a name as its bare value, so "=proxy_login=…" counts too.
+func (l *formLogin) setsOurCookie(line string) bool {
+	name, _, _ := strings.Cut(strings.TrimLeft(line, "= \t"), "=")
+	return strings.TrimSpace(name) == l.sessions.Cookie.Name
 }
 
 // varyByCookie keeps a cache from giving a user the anonymous copy of an open page. The session manager's own

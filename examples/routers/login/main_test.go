@@ -165,3 +165,10 @@ func TestTheBackendGetsAllCookiesButOurs(t *testing.T) {
 		assert.Equal(t, path+` [ann] [session=1; cart={"a": 1}]`, w.Body.String())
 	}
 }
+
+func TestTheBackendCannotSetOurCookie(t *testing.T) {
+	h := inFrontOf(t, func(w http.ResponseWriter, _ *http.Request) {
+		w.Header()["Set-Cookie"] = []string{"proxy_login=theirs; Path=/", "cart=1", "proxy_login =theirs", "=proxy_login=theirs"}
+	})
+	assert.Equal(t, []string{"cart=1"}, ask(h, "GET /app/static/a", "").Header()["Set-Cookie"])
+}
