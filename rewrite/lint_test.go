@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/readdress/readdress/rewrite"
 )
 
@@ -194,4 +196,8 @@ func TestLintOfARelativeTarget(t *testing.T) {
 			t.Errorf("%s: got %v, want %d findings", to, found, want)
 		}
 	}
+}
+
+func TestLintNamesAParameterWithAHyphen(t *testing.T) {
+	assert.ErrorContains(t, program(rewrite.RewritePath("^/a/(.*)", "/b/{user-id}")).Lint(), "inserts {user-id} as literal text")
 }

@@ -32,6 +32,7 @@ const (
 var escapedSlash = regexp.MustCompile(`[^\\](?:\\\\)*\\/`)
 
 var remedies = []remedy{
+	{"found incompatible YAML document", "remove the line %YAML, because only version 1.1 is read, as in Kubernetes", nil},
 	{"did not find expected key", "indent this line like the keys beside it, and write nothing after a closing quote", nil},
 	{"did not find expected '-' indicator", "indent this line like the items beside it, and begin it with -", nil},
 	{"did not find expected ',' or ']'", "write ] after the last item, and put strings with brackets in quotes", nil},

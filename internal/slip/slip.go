@@ -28,7 +28,7 @@ const (
 )
 
 // references has a group for each Reference: group 1 for the lowest bit, and so on.
-var references = regexp.MustCompile(`(\\[0-9])|(?:^|[/=])(:[A-Za-z_]\w*)|(\$[0-9]|\$\{\w+\})|(\{\w+(?:\.\.\.)?\})`)
+var references = regexp.MustCompile(`(\\[0-9])|(?:^|[/=])(:[A-Za-z_]\w*)|(\$[0-9]|\$\{\w+\})|(\{\w[\w-]*(?:\.\.\.)?\})`)
 
 // Find returns the first reference in text that is of one of the kinds, and its offset, or "" and -1.
 func (kinds Reference) Find(text string) (found string, offset int) {

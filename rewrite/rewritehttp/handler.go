@@ -7,6 +7,7 @@ import (
 	"net/http"
 
 	"github.com/readdress/readdress/internal/httpcopy"
+	"github.com/readdress/readdress/internal/nilcheck"
 	"github.com/readdress/readdress/rewrite"
 )
 
@@ -19,7 +20,7 @@ import (
 // spelling, because frameworks would put that into their redirects. The caller's header is not
 // changed. Refused URLs, uploads and the request's Pattern are treated as by [Middleware].
 //
-// Only p and in may be nil, which means no rules and the default Input.
+// Only p and in may be nil, which means no rules and the default Input. Handler panics if next is nil.
 //
 // # Mapping back
 //
@@ -47,6 +48,7 @@ import (
 //
 // [httputil.ReverseProxy]: https://pkg.go.dev/net/http/httputil#ReverseProxy
 func Handler(p *rewrite.Program, in *rewrite.Input, next http.Handler, more ...string) http.Handler {
+	refuseNil("Handler", next)
 	headers := mappedHeaders(more)
 	return markIfCleaner(p, next, func(w http.ResponseWriter, r *http.Request) {
 		var c Change
@@ -128,5 +130,12 @@ func (x *exchange) readHeader(r *http.Request) {
 	if hasPrefix {
 		r.Header = maps.Clone(r.Header)
 		maps.DeleteFunc(r.Header, func(name string, _ []string) bool { return isAliasOf(name, forwardedPrefix) })
+	}
+}
+
+// refuseNil panics when a handler is set up, and not at its first request.
+func refuseNil(function string, next http.Handler) {
+	if nilcheck.IsNil(next) {
+		panic("rewritehttp: " + function + ": the handler is nil")
 	}
 }

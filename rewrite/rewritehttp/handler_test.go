@@ -148,3 +148,11 @@ func TestContextOfAMountedRequestPrintsNoHeaders(t *testing.T) {
 	printing := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { fmt.Fprint(w, r.Context()) })
 	assert.Equal(t, "context.Background.WithValue(rewritehttp)", outcome(rewritehttp.Mount("/app", printing), r))
 }
+
+func TestANilHandlerPanicsAtOnce(t *testing.T) {
+	for _, next := range []http.Handler{nil, http.HandlerFunc(nil), (*http.ServeMux)(nil)} {
+		assert.Panics(t, func() { rewritehttp.Handler(nil, nil, next) })
+		assert.Panics(t, func() { rewritehttp.Middleware(nil, rewrite.AfterLocation, nil, next) })
+		assert.Panics(t, func() { rewritehttp.Mount("/app", next) })
+	}
+}

@@ -36,6 +36,7 @@ import (
 // The copy costs one allocation. Any single action adds at most one for its result,
 // and a new path with escapes one more for its decoded form.
 func Middleware(p *rewrite.Program, h rewrite.Hook, in *rewrite.Input, next http.Handler) http.Handler {
+	refuseNil("Middleware", next)
 	return markIfCleaner(p, next, func(w http.ResponseWriter, r *http.Request) {
 		var c Change
 		oldPath, err := c.compute(p, h, in, r)

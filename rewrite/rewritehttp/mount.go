@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/readdress/readdress/internal/httpcopy"
+	"github.com/readdress/readdress/internal/nilcheck"
 	"github.com/readdress/readdress/internal/slip"
 	"github.com/readdress/readdress/rewrite"
 )
@@ -49,7 +50,7 @@ func Mount(prefix string, next http.Handler, more ...string) http.Handler {
 	if isPattern(err) {
 		err = fmt.Errorf("%w; Mount takes a literal prefix, and Handler any rules", err)
 	}
-	if err == nil && next == nil {
+	if err == nil && nilcheck.IsNil(next) {
 		err = errors.New("the handler is nil")
 	}
 	if err != nil {

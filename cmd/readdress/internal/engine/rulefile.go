@@ -103,12 +103,15 @@ func (f *RuleFile) readYAML(text string) error {
 	return nil
 }
 
-// commaAdvice returns the remedy for a syntax error at offset that comes from adding or
+// commaAdvice returns the remedy for a syntax error at offset that comes from a comment, or from adding or
 // removing a rule, and otherwise "".
 func commaAdvice(text string, offset int) string {
 	before := strings.TrimSpace(text[:min(offset, len(text))])
 	if before == "" || offset >= len(text) {
 		return ""
+	}
+	if text[offset] == '/' {
+		return ": JSON has no comments, so remove this one or write the file in YAML"
 	}
 	switch before[len(before)-1:] + text[offset:offset+1] {
 	case ",]", ",}":
