@@ -300,3 +300,10 @@ func TestAnotherLetterCaseDoesNotPassAFixedRefusal(t *testing.T) {
 	s, _ := loadText(t, ingressText("web", "nginx", "/", "web", "")+ingressText("admin", "nginx", "/admin", "unused", "@configuration-snippet: 'return 403;'"), nil)
 	assert.Equal(t, "400", outcomeOf(t, s, "http://shop.example/Admin"))
 }
+
+func TestAnIngressMayAskForTheCertificateOfItsNeighbour(t *testing.T) {
+	text := ingressText("web", "nginx", "/", "web", "@auth-tls-secret: default/ca") + ingressText("admin", "nginx", "/admin", "admin", `@auth-tls-verify-client: "on"`)
+	s, problems := loadText(t, text, &dialects.Options{Enforce: admitAll})
+	assert.Equal(t, "admin", outcomeOf(t, s, "https://shop.example/admin"))
+	assert.NotContains(t, fmt.Sprint(problems), "no client certificate is checked")
+}

@@ -82,6 +82,7 @@ func (r *rewriter) Rewrite(list []*ingress.Ingress, c *ingress.Cluster) ingress.
 			canaries = append(canaries, o)
 		}
 	}
+	reportMissingAuthorities(objects)
 	p := newPlan(objects, canaries)
 	for _, o := range allCanaries {
 		o.reportInherited()

@@ -4,10 +4,13 @@ package nginx
 
 import (
 	"cmp"
+	"slices"
 	"strconv"
 	"strings"
 
+	"github.com/readdress/readdress/internal/cause"
 	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/internal/class"
 	"github.com/readdress/readdress/route/ingress/internal/dialect"
 	"github.com/readdress/readdress/route/ingress/policy"
@@ -62,5 +65,27 @@ func (o *object) readUnverified(annotations settings) {
 	}
 	if !o.Offer(o.cluster, CodeAccess, d) {
 		o.Fail(class.Guard, CodeAccess, d.At, "client certificates are unsupported in this proxy, and a client could forge the headers about its own: %v", dialect.Handle(""))
+	}
+}
+
+// reportMissingAuthorities reports each Ingress that asks for client certificates on a host for which no Ingress
+// in its scope has auth-tls-secret. The controller checks none then.
+func reportMissingAuthorities(objects []*object) {
+	const key = prefix + "auth-tls-verify-client"
+	var hasAuthority map[[2]string]bool // by scope and host
+	for _, o := range objects {
+		for i := 0; i < len(o.paths) && o.annotations[certificateKey] != ""; i++ {
+			if hasAuthority == nil {
+				hasAuthority = make(map[[2]string]bool)
+			}
+			hasAuthority[[2]string{o.certificateScope(), o.paths[i].Host}] = true
+		}
+	}
+	for _, o := range objects {
+		lacksAuthority := func(p ingress.PathRule) bool { return !hasAuthority[[2]string{o.certificateScope(), p.Host}] }
+		if o.annotations[key] == "on" && slices.ContainsFunc(o.paths, lacksAuthority) {
+			p := o.Warn(CodeAccess, rewrite.Origin{Key: key}, "without auth-tls-secret no client certificate is checked: add that annotation, or remove this one")
+			p.Nature, p.Err = ingress.Mistake, &cause.UnreadGuard{Key: key, Value: "on"}
+		}
 	}
 }

@@ -268,9 +268,6 @@ func (r *Reader[S]) reportUnsupported(on Scope, row *Row[S], v Value, annotation
 			t.Name, r.adviseName(on, name)).Nature = ingress.Mistake
 	case row.With != "" && !r.readsService && !t.has(row.With, annotations) && r.warnForeignGuard(t.Controller, row.On, v.Key, annotations):
 		// Without its main annotation, an option can be another controller's guard. The condition has warned.
-	case row.Name == "auth-tls-verify-client" && v.Text == "on" && !t.has(row.With, annotations):
-		p := r.Warn(t.Codes.Closed, v.Origin(), "without %s no client certificate is checked: add that annotation, or remove this one", row.With)
-		p.Nature, p.Err = ingress.Mistake, &cause.UnreadGuard{Key: v.Key, Value: v.Text}
 	case row.With != "" && !r.reenablesGuard(row): // the main annotation decides the outcome
 		r.Note(t.Codes.Ignored, v.Origin(), "this annotation is ignored: it only configures %s", row.With)
 	default:
