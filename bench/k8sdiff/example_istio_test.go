@@ -151,7 +151,7 @@ func Example_fromIstioTypes() {
 	}
 
 	// ztunnel obeys the visibility, and sidecars obey exportTo.
-	ztunnel, err := visibility.NewIndex(resolver, namespaces, entries, nil)
+	ztunnel, err := visibility.NewIndex(resolver, namespaces, entries, &visibility.IndexOptions{DataPlane: visibility.Ambient})
 	if err != nil {
 		log.Print(err) // the index has all valid entries
 	}

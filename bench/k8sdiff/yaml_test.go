@@ -30,7 +30,7 @@ mesh: {defaultVisibility: NAMESPACE}
 pattern: {path: /a, type: Exact}`), &got)
 	want := config{
 		ingress.Entry{Pattern: route.Pattern{Host: "shop.example", Path: "/api"}, Rules: []rewrite.Rule{{Action: rewrite.SetQuery("v", "1.10")}}},
-		rewrite.Mapping{From: "/", To: "/app/"}, *visibility.NamespaceOnly(), route.Pattern{Path: "/a", Type: route.Exact},
+		rewrite.Mapping{From: "/", To: "/app/"}, visibility.Config{DefaultVisibility: visibility.NamespaceOnly().DefaultVisibility}, route.Pattern{Path: "/a", Type: route.Exact},
 	}
 	if err != nil || !reflect.DeepEqual(got, want) {
 		t.Errorf("got %+v, %v", got, err)
