@@ -32,6 +32,8 @@ func forEachAtom(text string, visit func(atom)) {
 		rest, innermost := text[at:], &folds[len(folds)-1]
 		width = atomLen(rest)
 		switch token := rest[:width]; {
+		case strings.HasPrefix(rest, "(?:"):
+			width, folds = len("(?:"), append(folds, *innermost)
 		case strings.HasPrefix(rest, "(?"):
 			m := groupOpening.FindStringSubmatch(rest)
 			inside := (*innermost || strings.Contains(m[1], "i")) && !strings.Contains(m[2], "i")
