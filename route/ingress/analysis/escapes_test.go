@@ -21,13 +21,13 @@ import (
 	"github.com/readdress/readdress/route/ingress/internal/overlap"
 )
 
-// expressionWithAccents returns one that begins with a slash. It has a dot only in a final .*, since a dot
-// takes an escape piece by piece.
+// expressionWithAccents returns one that begins with a slash. A dot and [^/] take an escape piece by piece, so
+// they only stand where they reach the end of the path or of a segment.
 func expressionWithAccents(r *rand.Rand) string {
 	pick := func(list ...string) string { return list[r.IntN(len(list))] }
 	expr := "/" + pick("", "", "(?i)")
 	for range 1 + r.IntN(3) {
-		expr += pick("a", "ä", "Ä", " ", "/", `\|`, "[aä]", "[Ää]", "[à-ü]", `\s`, `\x{E4}`, `\x20`, `\040`, `\Qa ä\E`, "(ä|a )", "(?i:ä)", "(?-i:Ä)", "[^/]+/", "日")
+		expr += pick("a", "ä", "Ä", " ", "/", `\|`, "[aä]", "[Ää]", "[à-ü]", `\s`, `\x{E4}`, `\x20`, `\040`, `\Qa ä\E`, "(ä|a )", "(?i:ä)", "(?-i:Ä)", "(?:[^/]+/)", "日")
 		expr += pick("", "", "", "?", "+", "{2}")
 	}
 	return expr + pick("", "$", "(.*)", "(/|$)(.*)")
@@ -62,7 +62,7 @@ func TestEveryReaderMatchesACharacterAsItsEscape(t *testing.T) {
 				require.NotEqual(t, overlap.Apart, (&overlap.Path{Of: &pattern}).Compare(page), "%s and %s", expr, path)
 			}
 		}
-		if isReached {
+		if isReached && len(table.Lint()) == 0 { // a Site is refused if a guard looks like a slip, such as a final space
 			closing := entry{Pattern: pattern, Response: &ingress.Response{Status: 403}, Backends: []ingress.Backend{}}
 			assert.Equal(t, analysis.Refuted, analysis.Compare(siteOf(t, others), siteOf(t, others, closing), nil).Verdict, expr)
 			assert.Equal(t, analysis.Refuted, analysis.ComparePrograms(rewrite.MustCompile(nil, nil), program, nil).Verdict, expr)
