@@ -286,6 +286,19 @@ func TestWhichHeadersAnUnsupportedDirectiveWithholds(t *testing.T) {
 	}
 }
 
+func TestAWildcardClosesAPathOnlyIfItRemovesHeadersOfTheClient(t *testing.T) {
+	for snippet, want := range map[string]string{
+		`more_clear_input_headers X-Auth-*;`:                 "500",
+		`if ($other) { more_clear_input_headers X-Auth-*; }`: "500",
+		`more_clear_input_headers X-Auth-User;`:              "web",
+		`more_set_input_headers "Accept: */*";`:              "web",
+		`more_clear_headers X-Debug-*;`:                      "web",
+	} {
+		s, _ := loadText(t, ingressText("web", "nginx", "/", "web", "@configuration-snippet: '"+snippet+"'"), nil)
+		assert.Equal(t, want, outcomeOf(t, s, "http://shop.example/"), snippet)
+	}
+}
+
 func TestAnIngressOfAnotherControllerClaimsNoHost(t *testing.T) {
 	older := strings.Replace(ingressText("old", "other", "/", "old", ""), "name: old,", "name: old, namespace: a,", 1)
 	set := read(t, older+ingressText("web", "nginx", "/", "web", ""))

@@ -105,6 +105,7 @@ func (r *snippetReader) header(d snippet.Directive, list *[]ingress.HeaderOp, op
 }
 
 // withholdInputs withholds the headers that d, an unsupported directive or block, would replace with headers-more.
+// That takes their names, so a wildcard closes the path instead.
 func (r *snippetReader) withholdInputs(d snippet.Directive, isConditional bool, p *ingress.Problem) {
 	if d.Name == "if" && d.Block != "" && !isConditional {
 		inner, _ := snippet.Nginx(d.Block[1 : len(d.Block)-1])
@@ -114,7 +115,12 @@ func (r *snippetReader) withholdInputs(d snippet.Directive, isConditional bool, 
 	}
 	for _, arg := range d.Args {
 		name, text, _ := strings.Cut(arg, ":")
-		if strings.HasSuffix(d.Name, "_input_headers") && !strings.HasPrefix(name, "-") && !strings.HasSuffix(name, "*") {
+		switch {
+		case !strings.HasSuffix(d.Name, "_input_headers") || strings.HasPrefix(name, "-"):
+		case strings.HasSuffix(name, "*"):
+			r.fail(class.Guard, CodeSnippet, "%s has a wildcard, so a client could forge the headers that it removes: name each of them", d)
+			return
+		default:
 			r.withhold(dialect.Replacement{Name: strings.TrimSpace(name), Value: text, IsConditional: isConditional}, p)
 		}
 	}
