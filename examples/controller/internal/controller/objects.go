@@ -166,7 +166,7 @@ func newObject(k *kind, u *unstructured.Unstructured) *object {
 	if k == httpProxies {
 		o.class = cmp.Or(text("metadata", "annotations", "projectcontour.io/ingress.class"), o.class)
 	}
-	if k == ingresses || k == httpProxies {
+	if k == ingresses || k == httpProxies || k == gateways {
 		for _, m := range u.GetManagedFields() {
 			if m.Subresource == "status" {
 				o.statusWriters = append(o.statusWriters, m.Manager)

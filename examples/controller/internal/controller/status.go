@@ -41,7 +41,9 @@ func updateStatus[T any](ctx context.Context, c *controller, o *object, change f
 	if equality.Semantic.DeepEqual(old, status) {
 		return nil
 	}
-	if len(current.statusWriters) > 0 && !c.wroteStatus(current) && !c.takeovers.allow(current) {
+	// Other programs, such as controllers of policies, may add conditions to a Gateway without contesting ours.
+	isContested := o.kind != gateways && len(current.statusWriters) > 0 && !c.wroteStatus(current)
+	if isContested && !c.takeovers.allow(current) {
 		return errContested
 	}
 	patch, err := json.Marshal([]map[string]any{
@@ -199,6 +201,11 @@ func (c *controller) writeGatewayStatus(ctx context.Context) (err error) {
 	for _, g := range b.gateways {
 		err = cmp.Or(err, updateStatus(ctx, c, g.object, g.setStatus))
 	}
+	for _, o := range c.store.list(gateways) {
+		if b.read[o.key] == nil && c.wroteStatus(o) { // it has left our classes, or its class is gone
+			err = cmp.Or(err, updateStatus(ctx, c, o, func(s *gatewayv1.GatewayStatus) { setUnclaimed(s, o) }))
+		}
+	}
 	for _, o := range c.store.list(httpRoutes) {
 		// A route that has left our Gateways has no parents, which removes our status.
 		if same(o, b.read[o.key]) || b.read[o.key] == nil && bytes.Contains(o.status, []byte(c.ControllerName)) {
@@ -206,6 +213,18 @@ func (c *controller) writeGatewayStatus(ctx context.Context) (err error) {
 		}
 	}
 	return err
+}
+
+// setUnclaimed gives a Gateway the status that it had before any controller took it.
+func setUnclaimed(s *gatewayv1.GatewayStatus, o *object) {
+	s.Addresses, s.Listeners = nil, nil
+	for _, old := range slices.Clone(s.Conditions) {
+		if old.Type == "Accepted" || old.Type == "Programmed" {
+			setConditions(&s.Conditions, o, gateway.Condition{Type: old.Type, Status: "Unknown", Reason: "Pending", Message: "Waiting for controller"})
+		} else {
+			meta.RemoveStatusCondition(&s.Conditions, old.Type)
+		}
+	}
 }
 
 func (g *servedGateway) setStatus(s *gatewayv1.GatewayStatus) {

@@ -129,6 +129,15 @@ func TestWrites(t *testing.T) {
 
 	apply(gateways, "b", fmt.Sprintf(gateway, 81))
 	expect(services, targets, "https port-80 port-81 10000")
+
+	// Without their class, the Gateways are no longer served, and their status says so.
+	const gatewayStatus = `{.items[*].status.conditions[*].status} {.items[*].status.listeners[*].name}`
+	require.NoError(t, cluster.Dynamic.Resource(gatewayClasses.resource()).Delete(ctx, "ours", metav1.DeleteOptions{}))
+	expect(gateways, gatewayStatus, "Unknown Unknown Unknown Unknown ")
+	require.Eventually(t, settles, time.Minute, 100*time.Millisecond, "a pass writes although nothing has changed")
+	apply(gatewayClasses, "ours", `spec: {controllerName: `+Name+`}`)
+	expect(gateways, gatewayStatus, "True True True True http http")
+
 	require.NoError(t, cluster.Dynamic.Resource(gateways.resource()).Namespace("shop").DeleteCollection(ctx, metav1.DeleteOptions{}, metav1.ListOptions{}))
 	expect(services, targets, "https ")
 	expect(httpRoutes, parents, "foreign")
