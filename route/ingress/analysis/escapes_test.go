@@ -27,7 +27,7 @@ func expressionWithAccents(r *rand.Rand) string {
 	pick := func(list ...string) string { return list[r.IntN(len(list))] }
 	expr := "/" + pick("", "", "(?i)")
 	for range 1 + r.IntN(3) {
-		expr += pick("a", "ä", "Ä", " ", "/", `\|`, "[aä]", "[Ää]", "[à-ü]", `\s`, `\x{E4}`, `\x20`, `\040`, `\Qa ä\E`, "(ä|a )", "(?i:ä)", "(?-i:Ä)", "(?:[^/]+/)", "日")
+		expr += pick("a", "ä", "Ä", " ", "/", `\|`, `\\`, "[aä]", "[Ää]", "[à-ü]", `\s`, `\x{E4}`, `\x20`, `\040`, `\Qa ä\E`, "(ä|a )", "(?i:ä)", "(?-i:Ä)", "(?:[^/]+/)", "日")
 		expr += pick("", "", "", "?", "+", "{2}")
 	}
 	return expr + pick("", "$", "(.*)", "(/|$)(.*)")
@@ -36,7 +36,7 @@ func expressionWithAccents(r *rand.Rand) string {
 // Rules, redirects, routes and the analyses all read an expression as package regexp does on the decoded path.
 func TestEveryReaderMatchesACharacterAsItsEscape(t *testing.T) {
 	r := testseed.Rand(t, 204, 1)
-	paths := texts.UpTo("/", []string{"a", "A", "/", "%20", "%C3%A4", "%c3%84", "%7c", "%E6%97%A5"}, 3)
+	paths := texts.UpTo("/", []string{"a", "A", "/", "%20", "%C3%A4", "%c3%84", "%7c", "%5C", "%E6%97%A5"}, 3)
 	others := entry{Pattern: route.Pattern{Host: "h", Path: "/"}}
 	for range 150 {
 		expr := expressionWithAccents(r)
