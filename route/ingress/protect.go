@@ -52,6 +52,8 @@ import (
 // A host may have an open route of its own for a path that is protected elsewhere, such as /admin for https
 // only. The requests that miss this route and would fall to / are closed. They stay open if the broader route
 // matches only a part of the path, as /.*\.php does, or if the search for them exceeds a further limit.
+// /administrator and /ADMIN also stay open there if the guard is on an expression that matches them only
+// because it lacks a $ or ignores letter case.
 //
 // others are the entries of other tables, such as HTTPRoutes beside Ingresses. Their paths are
 // protected after those of t and of t.Outside. If site.Join combines the tables, a request goes to

@@ -104,6 +104,32 @@
 // the guarded Services answer 500, with the error guard-bypass. Guard fewer paths under wildcards
 // or, for the second limit, raise the budget.
 //
+// # Guarded paths that are not served
+//
+// If a guarded Ingress for admin.shop.example is rejected, or no dialect reads it, its requests would go to
+// *.shop.example or to a rule without a host. So its guarded paths answer 500 if such a route would take them
+// to the guarded Service, however specific that route is. This includes the Ingress's default backend and
+// its aliases. The host's other paths still go to the wider host.
+//
+// A route to another Service usually keeps its requests. But on a Gateway, the path of an unserved guarded
+// HTTPRoute is closed for all Services, and so is any unserved guarded path that is converted to an HTTPRoute.
+//
+// The backends and Middlewares of a rejected object are not read, so every Service of its namespace counts
+// as guarded there, and any Middleware counts as a guard. If a BackendTLSPolicy has a duplicate key, all
+// routes to its Service answer 500.
+//
+// # Controllers without a dialect
+//
+// A dialect serves an Ingress of AWS, GKE, OpenShift, APISIX, Higress, Skipper or YARP if its class is
+// mapped, or if it also has annotations of that dialect. A guard of its own controller then closes its
+// paths. The spec.controller of the IngressClass says whose Ingress it is, so provide that object if Higress
+// has taken over the class nginx. Without it the name of the class decides, and a mapped class whose name
+// says nothing may belong to any of them.
+//
+// A list of Skipper's filters, predicates or routes counts only if it names a guard, such as basicAuth or
+// ClientIP. A BackendConfig or an ApisixPluginConfig counts if it has a guard or is missing. On another
+// controller's Ingress, the name of a missing ApisixPluginConfig gets only a note.
+//
 // # The options of this module's programs
 //
 // To get the same routes as one of this module's programs, set the same [Options]:

@@ -70,6 +70,20 @@
 // control annotations of other ingress controllers get a warning. [Options].Kong
 // applies Kong's other annotations, unless the GatewayClass has another controller.
 //
+// # Guards of listeners and backends
+//
+// If a listener of a Gateway or a ListenerSet has an ExternalAuth, an ExtensionRef or an unknown
+// type among its filters, all of its routes answer 500. If your proxy implements the filter, list
+// ExternalAuth or the kind of the ExtensionRef in [Options].Handled.
+//
+// Unless it is handled, spec.tls.frontend closes the HTTPS listeners for which it requires client
+// certificates. Istio's option gateway.istio.io/tls-terminate-mode closes its listener if it is
+// MUTUAL or ISTIO_MUTUAL. If Istio or your own proxy checks the certificates, list the option as
+// handled. That is needless if spec.tls.frontend requires client certificates on that port.
+//
+// A handled filter on a backendRef makes its whole rule count as guarded, unless it is a Middleware
+// of Traefik that keeps no client out. The value of its policy ends with the name of that backend.
+//
 // # Writing
 //
 // [Write] converts the entries of any dialect, and reports what cannot be

@@ -67,7 +67,7 @@
 //
 // With external authentication, another service decides on each request, as
 // [policy.ExternalAuth] describes. It needs [Options].Transport. The service has a minute
-// to answer.
+// to answer. For auth-url of ingress-nginx, it also gets X-Sent-From: nginx-ingress-controller.
 //
 // If the policy asks for a cache, a Guard keeps up to 4,096 answers with at most 8 KiB of
 // headers each. It does not keep an answer that sets a cookie or has Expires or Vary, and
@@ -78,7 +78,8 @@
 // Have the TLS listener ask for a certificate without verifying it, and set
 // [Options].ClientCertificates. The Guard then checks each request against ca.crt and
 // ca.crl in the policy's Secret. A request gets 400 without a valid certificate, even over
-// plain HTTP, and 421 if its TLS connection was made for another server name.
+// plain HTTP, and 421 if its TLS connection was made for another server name. The backend gets
+// ssl-client-* headers that the client cannot supply itself.
 //
 // The paths of ACME challenges need no certificate, as long as they are listed in
 // no-tls-redirect-locations in ingress-nginx's ConfigMap, which they are by default.
@@ -105,8 +106,8 @@
 //     F5's controller give that request to the routes of another host, and so to its guards.
 //     Here the host's own routes serve it, unless [dialects.Options].RefuseLikeController is set.
 //   - One Ingress has a guard that its controller applies to the whole host, such as
-//     auth-tls-secret of ingress-nginx. In Strict mode, that does not cover the paths which
-//     other Ingresses have on the host.
+//     auth-tls-secret of ingress-nginx. In Strict mode, that annotation covers only the
+//     Ingresses of its own namespace, and not the paths which other namespaces have on the host.
 //
 // [guards and limits]: https://github.com/readdress/readdress/blob/main/docs/gateway/policies.md
 package guard

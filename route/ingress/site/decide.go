@@ -119,11 +119,25 @@ func (d *Decision) Response() *ingress.Response {
 // /admin;x are refused rather than given to a broader route, because many backends
 // would take them for it. So is /%40corp for /@corp, and the method "delete" if only DELETE is
 // guarded. /Admin and //x/admin are refused if the broader route leads to the guarded Service.
-// Checking such a request allocates.
+// Checking such a request allocates. These spellings are refused too:
+//
+//   - /admin%0A, because the $ of a regular expression may match before a final newline.
+//   - /jobs/7%3Acancel and /jobs/..:cancel, if the template /jobs/{name}:cancel is guarded.
+//   - /?debug&debug=1, if debug=1 is guarded, because a backend may skip a parameter without a value.
+//
+// An unusual spelling of an open path, such as //cart, is refused only in these cases:
+//
+//   - The plain spelling would be refused, because it is too long for a regular expression.
+//   - It would reach a Service that has a guarded path, while the plain spelling goes to another
+//     backend. An escaped slash in a parameter is usually exempt.
+//   - The plain spelling has no route or a fixed response under this host, and another host guards it for
+//     the same backend. So /pub/x%2Fk does not pass through /pub/{a} if another host guards /pub/{a}/k.
 //
 // If the Site's Input keeps dot-segments, a path with "..", plain or hidden as in /img/..%2Fadmin, is
-// still refused if the backend has a closed route, or a guard that the request's route lacks. So is
-// every request for a route whose own rules spell out a hidden dot-segment.
+// still refused if the backend has a closed route, or a guard that the request's route lacks, or if the
+// host has a fixed response of 400 or more. So is every request for a route whose own rules spell out
+// a hidden dot-segment. A closed route that names no backend is assumed to lead to every Service of its
+// namespace, or to every backend of an entry file. With that Input, /./admin is a spelling of /admin.
 //
 // Decide does not apply the route's policies. A route with a guard is closed unless the
 // caller has given it an enforcer or handles it, and then the caller must apply it. The same

@@ -19,7 +19,8 @@ import (
 // A request for /api/projects/team%2Fapp matches /api/projects/{id}, and has no other spelling. Its
 // reading /api/projects/team/app falls back to /api. That means nothing if /api is open and has
 // another backend, which never sees the request, and if the request's own Service has nothing to
-// protect at that path.
+// protect at that path, before or after the rewrite. A protected route that rewrites paths itself is
+// assumed to match. A template without a literal segment, such as /{page}, is never exempt.
 func (s *Site) isHarmless(read reading, g *Route, d *Decision) bool {
 	own := d.Route
 	depth := own.path.LiteralSegments()
