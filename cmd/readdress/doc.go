@@ -25,6 +25,12 @@
 // the repository, and the schema folder describes the JSON formats. Set NO_COLOR to
 // disable colour. On a terminal, long work shows its progress on standard error.
 //
+// For completion, add one line to your shell's startup file. In zsh, it goes after compinit.
+//
+//	eval "$(readdress completion bash)"
+//	eval "$(readdress completion zsh)"
+//	readdress completion fish | source
+//
 // # Input
 //
 // Requests are routed by Ingresses first, then HTTPRoutes, then HTTPProxies. Package
@@ -42,6 +48,10 @@
 // on standard error if it has checked no route. diff and convert need every route, so they
 // exit with 2 if a skipped file, a template or a kustomization may affect one.
 //
+// Below a kustomization that gets a note or a warning, lint says once that it should be rendered,
+// in place of its findings about hosts, ports and missing objects, and about duplicates that
+// rendering may separate. Files that a kustomization names as patches are skipped.
+//
 // Files of rules and entries are recognised by their content, and may be UTF-8 or UTF-16.
 // Like manifests, they are limited to 256 MiB. Entries are numbered from 0.
 //
@@ -57,19 +67,29 @@
 // plane ambient, which stands for ztunnel and not for waypoints, ignores exportTo, while
 // sidecar and gateway obey it. Among competing ServiceEntries the oldest wins, and one without
 // a creationTimestamp counts as the newest. The mesh's discoverySelectors are not applied, and
-// a note on standard error says so if it has any.
+// a note on standard error says so if it has any, so leave out the objects of the namespaces that
+// they exclude. Sidecar objects are not applied either, and the answer names them.
 //
 // # Play
 //
 // A file may hold manifests, rules or an Istio mesh configuration, up to 4 MiB in all.
 // Files are read once. A key in the printed URL keeps them from the machine's other users,
 // and the server refuses a foreign Host or Origin. Migrate is slower than Trace, because it
-// compares thousands of requests.
+// compares thousands of requests. The option -enforce applies only to Trace.
+//
+// To publish the page on any web host, run this in a clone. The engine then runs in the browser,
+// as 4.2 MB of WebAssembly.
+//
+//	go run ./cmd/readdress/internal/play/static FOLDER
 //
 // # Lint
 //
 // Columns count bytes, and column+n means n bytes into the value that starts there. Text
-// output shows ten findings of each code and level, unless -all is set.
+// output shows ten findings of each code and level, unless -all is set. For SARIF, name the
+// files by paths that are relative to the repository's root.
+//
+// Each file of rules is checked on its own, also beside manifests. A redirect that loops, leads to an
+// invalid address or leaves a request with 500 is a warning in entries, and at most a note in manifests.
 //
 // The search for an open-path covers all classes and kinds, in the order of each route's
 // own controller. It therefore finds a broader route that is tried before the guard, and an
@@ -81,8 +101,9 @@
 // With -keep-controller, lint cannot check the inside of what it leaves out, but it reports
 // an invalid source range or a guard for another controller. Helm, Flux and kubectl choose
 // the namespace of an object that has none, so a finding that depends on it is only a note.
-// So is one about GKE's annotations on an Ingress that GKE may serve. Omit the flag if a
-// proxy built on this library is to serve the manifests.
+// So is one about GKE's annotations on an Ingress that GKE may serve. The CA of a BackendTLSPolicy
+// may be one that a Certificate of cert-manager or a Bundle of trust-manager among the files will
+// write. Omit the flag if a proxy built on this library is to serve the manifests.
 //
 // # Test
 //
@@ -91,6 +112,7 @@
 // the table. A table names a file of entries under "manifests". Every failure is listed, but
 // only the first 100 get their causes and, with -v, their traces. The expectations backend and
 // backends fail if the proxy answers in place of such a backend, unless the case expects that status.
+// If a route has both an address list and a login, test assumes a client that gets as far as the login.
 //
 // # Diff
 //
@@ -111,7 +133,15 @@
 // A route that both sides close, that is unread or hidden, or whose expressions overlap in too
 // many ways prevents a proof if it changes, or if a change can meet its requests: one to an
 // object for an overlapping host, to what such an object names, or to a setting for all hosts.
-// With -converted or -target, and in files of entries, it always does.
+// With -converted or -target, and in files of entries, it always does. Aliases and the hosts
+// under tls count for the overlap, and so does a shared Service if either Ingress has an annotation
+// for the whole backend, such as load-balance or any of HAProxy's. An unread route is taken to serve
+// all hosts if it names none, has a default backend, writes its host as a variable or an expression,
+// or refers to another route or to that route's upstream.
+//
+// Those hosts and names come from the objects' text, because the loader knows nothing about objects
+// that it rejects. Paths are ignored, because controllers have settings that apply to a whole host,
+// and because diff does not know how an unread route matches.
 //
 // There is no proof if a host's certificate changes, even if only a wildcard, a rule without a host or
 // a default backend serves that host. Except after a conversion, each class has to keep the certificates
@@ -123,6 +153,15 @@
 // asks for them. Lists and logs may be UTF-8 or UTF-16, and their blank lines, comments and
 // fragments are ignored. A side may be BFE's rewrite.data, of which only the forwarded URL
 // is compared.
+//
+// The time for a list of rules or entries is about proportional to its length. A Last rule is
+// compared only with those that can match the same URL, so diff proves that a list was merely
+// reordered. That can remain undecided for hundreds of expressions that begin with the same text,
+// or lack ^. For a file of more than 250 rules, diff generates one request for each rule, and near
+// misses for only a few.
+//
+// After a conversion, the Gateway's class and address are yours to choose. So are its ports, as long
+// as each scheme has one that the load balancer forwards to.
 //
 // # Which objects count
 //
@@ -147,6 +186,11 @@
 //     all IngressClasses and ReferenceGrants.
 //   - A route that another shadows counts as a whole, and so do a host's second certificate and the
 //     name of the winner, unless both objects have a creationTimestamp.
+//   - An annotation counts if routes show only a part of its effect, as with nginx.org/websocket-services,
+//     or proxy-next-upstream with invalid_header. A snippet that closes its route counts with its comments
+//     and white space. A route of an HTTPProxy that has such a field must not move into an include that
+//     takes over its prefix.
+//   - The paths under a limit count, and so does an object in which kubectl reads a << differently.
 //   - A Namespace counts by its annotations, by the labels that a selector asks for, and if it is
 //     removed while objects remain in it.
 //   - Any other kind always counts. Examples are HelmRelease, Certificate, SealedSecret and NetworkPolicy.
@@ -200,6 +244,15 @@
 // nothing, and ACME challenges stay on http. Fixed responses and header templates cannot be
 // written, and are reported. A note names each port to which the output redirects one of its own
 // hosts without listening there; without -gateway-class, the Gateway is taken to have 80 and 443.
+//
+// An Ingress without a class is read as HAProxy's if nothing in the files points to one controller.
+// HAProxy redirects to https on port 8443, which would be wrong for any other, so convert writes the
+// redirect without that port and gives no proof. If the class really is HAProxy's, Compat mode keeps
+// the port.
+//
+// For a Service that is not in the files, convert knows only the port that the Ingress names. It then
+// cannot warn of an ExternalName, a UDP port or an appProtocol. If it asks you to list a TCP port
+// first, use kubectl apply --server-side, because a plain apply mixes up ports that share a number.
 //
 // The open prefix /api could take the requests of the guarded /.*/actuator. convert checks
 // the order of the implementation that -target or -gateway-class names, or else every order

@@ -41,6 +41,9 @@ func TestManual(t *testing.T) {
 	}
 }
 
+// furtherNotes matches a list of more than two notes. A transcript shows only the first two.
+var furtherNotes = regexp.MustCompile(`(?m)^((?:note: .*\n){2})(?:note: .*\n)+`)
+
 // runBlock runs one code block and returns the text that it should have.
 func runBlock(t *testing.T, language, body string) string {
 	t.Helper()
@@ -48,7 +51,7 @@ func runBlock(t *testing.T, language, body string) string {
 	case "console": // one command and its standard output, or its standard error if that is redirected
 		prompt, _, _ := strings.Cut(body, "\n")
 		out, _ := runLine(t, strings.TrimPrefix(prompt, "$ "), "")
-		return prompt + "\n" + out
+		return prompt + "\n" + furtherNotes.ReplaceAllString(out, "${1}…\n")
 	case "sh":
 		for line := range strings.SplitSeq(body, "\n") {
 			if strings.HasPrefix(line, "readdress play") {
