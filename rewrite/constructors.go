@@ -142,7 +142,8 @@ func RewritePathTemplate(from, to string) Action { return newAction(OpRewritePat
 func RewriteURL(from, to string) Action { return newAction(OpRewriteURL, from, to) }
 
 // RewritePath replaces the whole path with template if regex matches anywhere
-// in it. A leading slash is added to the result if needed.
+// in it. A leading slash is added to the result if needed. If a template such as /$1 begins with a slash
+// and a capture that can bring its own, as that of ^/api(.*) does, the two become one.
 //
 // The expression has the syntax of package regexp, and sees the escaped path with only unreserved
 // characters decoded. A character that a path has only as an escape, such as é or a space, stands for
@@ -175,6 +176,9 @@ func RewritePath(regex, template string) Action { return newAction(OpRewritePath
 // and follows the match stays in the path. Each match adds the text after the "?" to the query, in
 // order and before the request's own pairs. So `/tag-([a-z]+)` and "?tag=$1" turn
 // /tag-a/posts/tag-b?p=1 into /posts?tag=a&tag=b&p=1.
+//
+// Begin the expression with ^ if it is meant for the beginning of the path. Otherwise the slash of /$1 is
+// always written, and the later rules of the hook can see a path that begins with "//".
 //
 // An expression can also match the digits of an escape. Replacing "2024" with "2025" would turn
 // room%2024 into room%2025, so that request is refused, and [Program.Lint] reports the rule. To serve

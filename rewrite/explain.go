@@ -285,10 +285,7 @@ func (e *explainer) prefix(s *step) bool {
 		if len(s.args) > 0 {
 			with = s.args[0]
 		}
-		switch {
-		case s.slash == putSlash:
-			with = "/"
-		case strings.HasSuffix(with, "/") && strings.HasPrefix(rest, "/"):
+		if strings.HasSuffix(with, "/") && strings.HasPrefix(rest, "/") {
 			with = with[:len(with)-1]
 		}
 		e.url.Path = with + rest

@@ -77,16 +77,14 @@ func (f pathForm) onBoundary(needsSlash bool) bool {
 // afterMatch returns the path that a prefix action produces. tail is the part of the
 // path that follows the matched prefix.
 func (s *step) afterMatch(tail pathForm) pathForm {
-	tail.text = s.slash.join(s.with(), tail) + tail.text
+	tail.text = textBefore(tail, s.with()) + tail.text
 	return tail
 }
 
-// join returns the text that a prefix action with the given replacement puts before tail.
-func (mode slashMode) join(with string, tail pathForm) string {
+// textBefore returns the text that a prefix action with the given replacement puts before tail.
+func textBefore(tail pathForm, with string) string {
 	switch {
 	case tail.text == "" && tail.rest == noRest:
-	case mode == putSlash:
-		return "/"
 	case tail.onBoundary(true):
 		return strings.TrimSuffix(with, "/")
 	}

@@ -22,7 +22,6 @@ import (
 //	^/p(/.*)      /q$1    the same, only where a slash follows /p
 //	^(.*)         /q$1    the same with an empty /p, which puts /q before every path
 //	^/p/?(.*)     /$1     TrimPathText(/p)
-//	^/p(.*)       /$1     TrimPathText(/p), with a slash put before every rest
 //	^/p(.*)       $1      TrimPathText(/p)
 //
 // A $ after (.*) is optional, and (?i) makes the prefix ignore case. ReplacePathRegex
@@ -99,10 +98,7 @@ func prefixForm(shape regex.Shape, with string, groups []int) (op Op, slash slas
 		if matchesSlash || shape.Prefix == "" {
 			return OpReplacePathPrefix, needsSlash, onlyRest && writesSlash == matchesSlash
 		}
-		if with == "" {
-			return OpTrimPathText, mergeSlash, onlyRest
-		}
-		return OpTrimPathText, putSlash, onlyRest && with == "/" && shape.Rest > 0
+		return OpTrimPathText, mergeSlash, onlyRest && with == ""
 	}
 	return 0, 0, false
 }

@@ -73,12 +73,11 @@ type templateCount struct {
 
 // A listEntry is a prefix, template or expression of a rule.
 type listEntry struct {
-	rank         int32     // the position in the list; the lowest that matches wins
-	step, arg    int32     // the index of the step, and which of its prefixes this is
-	outcome      uint8     // which branch the list's instruction takes if the entry matches
-	slash        slashMode // of a prefix
-	addedSlash   uint8     // 1 if the key is the prefix plus a slash, and otherwise 0
-	isPrechecked bool      // its bucket stores the whole new path, which is known to be safe
+	rank         int32 // the position in the list; the lowest that matches wins
+	step, arg    int32 // the index of the step, and which of its prefixes this is
+	outcome      uint8 // which branch the list's instruction takes if the entry matches
+	addedSlash   uint8 // 1 if the key is the prefix plus a slash, and otherwise 0
+	isPrechecked bool  // its bucket stores the whole new path, which is known to be safe
 }
 
 // An uncertainEntry has its template at hand, which saves reading the step.
@@ -166,7 +165,7 @@ func newRuleList(steps []step, start, end int) *ruleList {
 	whole, afterFirst := filing{}, filing{}
 	for i := start; i < end; i++ {
 		s := &steps[i]
-		e := listEntry{rank: int32(l.size), step: int32(i), outcome: onListedPrefix, slash: s.slash}
+		e := listEntry{rank: int32(l.size), step: int32(i), outcome: onListedPrefix}
 		if sub := s.sub; sub != nil {
 			e.outcome = onMatch
 			switch {

@@ -47,9 +47,9 @@ func (m *machine) runFound(in *inst, q *listSearch) (outcome int, err error) {
 		// Replace the first n bytes of the path, which can lie in both pieces. m.put becomes the new constant,
 		// and m.off skips the bytes that lie in the rest. Replacing /v1 with /v2 in the constant "/v1/x" gives
 		// "/v2/x". In the constant "/v" and the rest "1/x", it gives "/v2" and skips one byte.
-		// join returns the replacement, q.text, with a slash added or dropped to suit what follows it.
+		// textBefore returns the replacement, q.text, with a slash added or dropped to suit what follows it.
 		n := q.end
-		m.put = m.s.concat(e.slash.join(q.text, pathForm{text: q.url.path[n:]}), in.text[min(n, len(in.text)):])
+		m.put = m.s.concat(textBefore(pathForm{text: q.url.path[n:]}, q.text), in.text[min(n, len(in.text)):])
 		m.off += max(n-len(in.text), 0)
 		if in.rest == noRest { // the constant is the whole path, as after SetPath, so all of m.base is skipped
 			m.off = len(m.base)

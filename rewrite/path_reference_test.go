@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"strings"
 
+	"github.com/readdress/readdress/internal/regex"
 	"github.com/readdress/readdress/rewrite"
 )
 
@@ -100,9 +101,20 @@ func stripStep(n int) pathStep {
 	}}
 }
 
+// withoutDoublingSlash removes the slash from a template such as /$1 if the capture can bring its own.
+func withoutDoublingSlash(expression, template string) string {
+	m := regexp.MustCompile(`^/\$\{?(\d)`).FindStringSubmatch(template)
+	expr, _ := regex.Parse(expression)
+	if m != nil && expr.Group(int(m[1][0]-'0')).DoubleSlash() {
+		return template[1:]
+	}
+	return template
+}
+
 func rewritePathStep(regex, template string) pathStep {
-	re := regexp.MustCompile(regex)
-	return pathStep{rewrite.RewritePath(regex, template), func(path string) string {
+	re, action := regexp.MustCompile(regex), rewrite.RewritePath(regex, template)
+	template = withoutDoublingSlash(regex, template)
+	return pathStep{action, func(path string) string {
 		normal, at := normalForm(path)
 		m := re.FindStringSubmatchIndex(normal)
 		if m == nil {
@@ -113,8 +125,14 @@ func rewritePathStep(regex, template string) pathStep {
 }
 
 func replaceRegexStep(regex, template string) pathStep {
-	re := regexp.MustCompile(regex)
-	return pathStep{rewrite.ReplacePathRegex(regex, template), func(path string) string {
+	re, action := regexp.MustCompile(regex), rewrite.ReplacePathRegex(regex, template)
+	switch {
+	case template == "/" && regexp.MustCompile(`^\^(/\w+)*$`).MatchString(regex):
+		template = ""
+	case strings.Contains(regex, "^") || strings.Contains(regex, `\A`):
+		template = withoutDoublingSlash(regex, template)
+	}
+	return pathStep{action, func(path string) string {
 		normal, at := normalForm(path)
 		var b strings.Builder
 		last := 0

@@ -26,3 +26,23 @@ func TestShortestDoubleSlash(t *testing.T) {
 		}
 	}
 }
+
+func TestLaterRulesSeeOneSlashAtTheBeginningOfAReplacement(t *testing.T) {
+	for _, first := range []rewrite.Action{
+		rewrite.RewritePath("^/api(.*)", "/$1"),
+		rewrite.RewritePath("/(?:api|v1)(.*)", "/$1"),
+		rewrite.ReplacePathRegex("^/(api|v1)(/.*)?$", "/$2"),
+		rewrite.ReplacePathRegex("^/api", "/"),
+	} {
+		for later, want := range map[*rewrite.Action]string{
+			new(rewrite.ReplacePathPrefix("/x", "/matched")): "/matched",
+			new(rewrite.AddPathPrefix("/v2")):                "/v2/x",
+		} {
+			u := rewrite.URL{Path: "/api/x"}
+			_, err := program(first, *later).Apply(rewrite.AfterLocation, &u, nil)
+			if err != nil || u.Path != want {
+				t.Errorf("%v and %v give %s, %v; want %s", first, later, u.Path, err, want)
+			}
+		}
+	}
+}

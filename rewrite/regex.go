@@ -54,7 +54,13 @@ func (p *preparer) prepareRegex(s *step) {
 		t, expr, err = parseRegexTemplate(text, expr, all)
 		return err
 	})
-	if expr == nil || !ok || reduceToPrefix(s, expr, t) || reduceToLiteral(s, expr, t) {
+	if expr == nil || !ok {
+		return
+	}
+	if doublesFirstSlash(t.path, expr, all) {
+		t.path = t.path[1:] // a result without a first slash gets one anyway
+	}
+	if reduceToPrefix(s, expr, t) || reduceToLiteral(s, expr, t) {
 		return
 	}
 	if greedy := expr.WithGreedyEnd(); greedy != expr && !p.keepLazy && reduceToPrefix(s, greedy, t) {
@@ -76,6 +82,21 @@ func (p *preparer) prepareRegex(s *step) {
 		_, within, _ := expr.Remainder()
 		s.sub.template.capturedLen = int32(len(canonical(within)))
 	}
+}
+
+// doublesFirstSlash reports whether a replacement begins the path with a slash that may be followed by the
+// request's own, as /$1 does for ^/api(.*). The later rules of the hook would then see //x for /api/x.
+func doublesFirstSlash(replacement templateParts, expr *regex.Expr, all bool) bool {
+	beginsPath := !all || expr.Anchored()
+	if !beginsPath || len(replacement) == 0 || replacement[0].Text != "/" {
+		return false
+	}
+	if len(replacement) > 1 {
+		return expr.Group(replacement[1].Group).DoubleSlash()
+	}
+	shape, ok := expr.Shape()
+	leavesRest := all && ok && shape.Tail == regex.NoTail && !shape.End
+	return leavesRest && !strings.HasSuffix(shape.Prefix, "/")
 }
 
 func (sub *substitution) engine() *engine {

@@ -66,7 +66,6 @@ type slashMode uint8
 
 const (
 	mergeSlash slashMode = iota // a double slash at the join becomes one
-	putSlash                    // a slash is inserted even if the rest starts with one
 	needsSlash                  // the prefix must be followed by a slash
 )
 

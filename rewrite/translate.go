@@ -230,8 +230,6 @@ func (s *step) translatePrefix(prefix string) (expr, with string) {
 	switch {
 	case s.slash == needsSlash: // from ^/a/(.*)$ to /$1
 		return expr + "(/.*)", with
-	case s.slash == putSlash: // from ^/a(.*)$ to /$1, which writes its slash even before another
-		return expr + "(.*)", "/"
 	case s.bySegment() && strings.HasSuffix(with, "/"): // from ^/a(/|$)(.*) to /b/$2
 		return expr + "(?:/|$)(.*)", with
 	case s.bySegment(): // ReplacePathPrefix("/a", "/b")

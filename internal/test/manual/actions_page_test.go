@@ -203,16 +203,6 @@ func TestAdaptersDoNotPassOnANewScheme(t *testing.T) {
 	}
 }
 
-func TestLaterRulesSeeTheDoubleSlashOfAReplacement(t *testing.T) {
-	program := rewrite.MustCompile([]rewrite.Rule{
-		{Action: rewrite.ReplacePathRegex("^/api(.*)", "/$1")}, {Action: rewrite.ReplacePathPrefix("/x", "/matched")},
-	}, nil)
-	u := rewrite.URL{Path: "/api/x"}
-	_, err := program.Apply(rewrite.AfterLocation, &u, nil)
-	require.NoError(t, err)
-	assert.Equal(t, "/x", u.Path)
-}
-
 func TestOnlyALeadingDoubleSlashIsRepaired(t *testing.T) {
 	for replacement, want := range map[string]string{"/$1": "/x", "/v2/$1": "/v2//x"} {
 		u := rewrite.URL{Path: "/api/x"}
