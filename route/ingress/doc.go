@@ -24,7 +24,8 @@
 // A mistake in one entry or object does not stop the others. Each is reported as a [Problem],
 // with its location, a stable code and a suggested fix. Check its Severity, because some are
 // only notes. A path whose rules do not compile answers 500, so that no broader route gets
-// its requests.
+// its requests. The exception is a mistake that may have lost a guard. The whole Site then
+// answers 500, and its method Err says why.
 //
 // # Reloading
 //

@@ -98,7 +98,7 @@ type Service struct {
 	Protocol              string // tls, h2 or h2c; "": as the Service's annotations say, else http
 	Weight                int64  // if all of a route are 0, all are 1
 	Mirror                bool
-	Validation            *Validation // nil: the certificate is not verified
+	Validation            *Validation // nil: the proxy's default applies
 	RequestHeadersPolicy  *HeadersPolicy
 	ResponseHeadersPolicy *HeadersPolicy
 	CookieRewritePolicies []CookieRewritePolicy

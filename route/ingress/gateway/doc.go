@@ -66,9 +66,9 @@
 // two of set, add and remove invalidates the filter.
 //
 // The annotation konghq.com/plugins, on a route or on a Service of a rule, can
-// restrict access. The rules answer 500 unless [Options].Handled lists it. Access
-// control annotations of other ingress controllers get a warning. [Options].Kong
-// applies Kong's other annotations, unless the GatewayClass has another controller.
+// restrict access. The rules answer 500 unless [Options].Handled lists it. Another
+// controller's annotation for access control closes the rules that have no other guard.
+// [Options].Kong applies Kong's other annotations, unless the GatewayClass has another controller.
 //
 // # Guards of listeners and backends
 //

@@ -81,6 +81,7 @@ const (
 	// asks for, and readdress does not reproduce it. Fix: follow the message, as long as
 	// that controller serves the Ingress.
 	CodeDefect ingress.Code = "haproxy-defect"
-	// CodeForeign: an annotation belongs to another controller and has no effect.
+	// CodeForeign: an annotation belongs to another controller and has no effect. If it
+	// is access control on an Ingress, a path that has no other guard answers 500.
 	CodeForeign ingress.Code = "foreign-dialect"
 )

@@ -45,7 +45,8 @@
 //
 // # Strict and Compat
 //
-// [Strict] translates each Ingress on its own. [Compat] reproduces the
+// [Strict] translates each Ingress on its own, except that a demand for client certificates
+// also covers the other Ingresses of its host and namespace. [Compat] reproduces the
 // controller, including these surprises:
 //
 //   - An expression ignores letter case and matches a prefix ([CodeRegexPrefix]).

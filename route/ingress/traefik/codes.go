@@ -66,6 +66,7 @@ const (
 	// paths answer 500. Fix: replace it with one from the controller's documentation. Remove
 	// it only if it is not meant to restrict access.
 	CodeUnknown ingress.Code = "traefik-unknown"
-	// CodeForeign: an annotation belongs to another controller and has no effect.
+	// CodeForeign: an annotation belongs to another controller and has no effect. If it
+	// is access control on an Ingress, a path that has no other guard answers 500.
 	CodeForeign ingress.Code = "foreign-dialect"
 )
