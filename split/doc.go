@@ -30,9 +30,9 @@
 // weights change. With two backends it moves the minimum: going from 90:10 to 80:20
 // moves a tenth of the keys. With more it moves up to twice the minimum.
 //
-// Give each route its own [Options].Salt, or the same users will be the first on every
-// canary. To retry a request on another backend, use [Picker.PickExcept], or let
-// package splithttp do that for net/http.
+// If the backends of several routes have the same names, give each route its own
+// [Options].Salt, or the same users will be the first on every canary. To retry a request on
+// another backend, use [Picker.PickExcept], or let package splithttp do that for net/http.
 //
 // # Changing weights
 //

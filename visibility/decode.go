@@ -41,8 +41,8 @@ import (
 //     defaultConfig, has a dotted key such as "serviceEntryVisibility.defaultVisibility", or is called
 //     defaultExportTo, which is only the name of the Go field.
 //
-// A defaultServiceExportTo or matchingRules that is null, as with YAML's unquoted ~, restricts
-// nothing. So test with your own file that one hidden service is really hidden.
+// A defaultServiceExportTo or matchingRules that is null restricts nothing. YAML libraries read
+// an unquoted ~ as null, so read YAML with package rewriteyaml, which refuses that.
 //
 // Other Kubernetes objects are errors. So are Istio's ConfigMap without its kind, as
 // a typed client returns it, and the data of one, if the text under mesh names a
