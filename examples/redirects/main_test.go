@@ -164,3 +164,27 @@ func TestARowThatIsPlainlyAPatternIsRefused(t *testing.T) {
 		assert.ErrorContains(t, err, "line 2: the old address looks like a pattern", address)
 	}
 }
+
+func TestARowMatchesThePunctuationOfEachKindOfClient(t *testing.T) {
+	const file = "from,to\n/w/Talk:Go_(game),/go\n/a%281%29,/one\n/b(1),/b%281%29\n/c%281%29,/c(1)\n/d(1),/e\n/e,/d%281%29\n/f+g,/plus\n/f%2Bg,/escape\n"
+	table, err := build(read([]byte(file)))
+	require.NoError(t, err)
+	for address, want := range map[string]string{
+		"/w/Talk:Go_(game)":       "/go",
+		"/w/Talk:Go_%28game%29":   "/go",
+		"/w/Talk%3AGo_(game)":     "/go",
+		"/w/Talk%3aGo_%28game%29": "/go",
+		"/a(1)":                   "/one",
+		"/b(1)":                   "/b%281%29",
+		"/b%281%29":               "",
+		"/c%281%29":               "/c(1)",
+		"/c(1)":                   "",
+		"/d%281%29":               "",
+		"/f+g":                    "/plus",
+		"/f%2Bg":                  "/escape",
+	} {
+		w := httptest.NewRecorder()
+		handler(table)(w, httptest.NewRequest("GET", address, nil))
+		assert.Equal(t, want, w.Header().Get("Location"), address)
+	}
+}

@@ -26,7 +26,7 @@ type redirect struct {
 	location string   // to, as it is sent
 
 	isDefault bool // the row has no status
-	isAlias   bool // the route is the second spelling of a final /%2A
+	isAlias   bool // the route is another spelling of its row's path
 }
 
 // statusFor returns the status for a request. After a 301, a client would repeat a POST as a GET without its body.
@@ -47,25 +47,13 @@ func newRoutes(list sheet.List, faults []error) ([]route.Route[redirect], []erro
 			faults = append(faults, fmt.Errorf("line %d: %w", r.Line, err))
 		} else {
 			logParameter(r)
-			routes = appendSpellings(routes, next)
+			routes = append(routes, next)
 		}
 	}
 	if len(routes) == 0 && len(faults) == 0 {
 		log.Print("warning: the file has no rows with addresses, so every request gets 404")
 	}
-	return routes, faults
-}
-
-// appendSpellings appends r, and if its path ends in /%2A, also a route for the /* that browsers send.
-func appendSpellings(routes []route.Route[redirect], r route.Route[redirect]) []route.Route[redirect] {
-	routes = append(routes, r)
-	folder, ok := strings.CutSuffix(r.Pattern.Canonical().Path, "/%2A")
-	correctsSpelling := r.Value.to != nil && r.Value.to.Path == r.Value.from.Path
-	if !ok || correctsSpelling && strings.HasSuffix(r.Value.to.EscapedPath(), "/*") {
-		return routes
-	}
-	r.Pattern.Path, r.Value.isAlias = folder+"/*", true
-	return append(routes, r)
+	return withSpellings(routes), faults
 }
 
 // invisible matches a character without width, except for the joiners that some scripts need.

@@ -33,6 +33,10 @@ var Class = func() (t [256]uint8) {
 // IsUnreserved reports whether c means the same escaped or not.
 func IsUnreserved(c byte) bool { return Class[c]&Unreserved != 0 }
 
+// IsPunctuation reports whether a segment of a clean path can have c in two spellings that do not count as the
+// same, as it can have "(" and %28.
+func IsPunctuation(c byte) bool { return Class[c]&(Path|Unreserved) == Path && c != '/' }
+
 // IsHex reports whether c is a hexadecimal digit.
 func IsHex(c byte) bool { return digitValue[c] <= 0xF }
 

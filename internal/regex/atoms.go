@@ -23,9 +23,9 @@ var (
 	longEscape   = regexp.MustCompile(`^\\(?:x[[:xdigit:]]{2}|[0-7]{2,3}|[pP][A-Za-z])`)
 )
 
-// forEachAtom calls visit for those atoms of a valid expression that may match a character which a path has
-// only as an escape.
-func forEachAtom(text string, visit func(atom)) {
+// forEachAtom calls visit for those atoms of a valid expression that may match a wanted character. Letters,
+// digits, dots, hyphens and slashes are never wanted.
+func forEachAtom(text string, isWanted func(rune) bool, visit func(atom)) {
 	var room [8]bool
 	folds := append(room[:0], false) // for the expression and each open group
 	for at, width := 0, 0; at < len(text); at += width {
@@ -48,11 +48,11 @@ func forEachAtom(text string, visit func(atom)) {
 			folds = folds[:len(folds)-1]
 		case strings.HasPrefix(token, `\Q`):
 			for i, r := range strings.TrimSuffix(token[len(`\Q`):], `\E`) {
-				if isEscaped(r) {
+				if isWanted(r) {
 					visit(atom{at + len(`\Q`) + i, utf8.RuneLen(r), regexp.QuoteMeta(string(r)), *innermost, true})
 				}
 			}
-		case mayBeEscaped(token):
+		case mayBeWanted(token, isWanted):
 			visit(atom{at, width, token, *innermost, false})
 		}
 	}
@@ -70,13 +70,13 @@ func atomLen(s string) int {
 	return tokenLen(s)
 }
 
-// mayBeEscaped saves the tokens of ordinary expressions from being parsed once more.
-func mayBeEscaped(token string) bool {
+// mayBeWanted saves the tokens of ordinary expressions from being parsed once more.
+func mayBeWanted(token string, isWanted func(rune) bool) bool {
 	switch token {
-	case "^", "?", "|", `\.`, `\/`, `\-`, `\d`, `\w`, "[^/]", "[0-9]", "[a-z]":
+	case "^", "$", "?", "|", `\.`, `\/`, `\-`, `\d`, `\w`, "[^/]", "[0-9]", "[a-z]":
 		return false
 	}
-	return !isQuantifier(token) && (len(token) > 1 || isEscaped(rune(token[0])))
+	return !isQuantifier(token) && (len(token) > 1 || isWanted(rune(token[0])))
 }
 
 // class returns the ranges of the characters that a matches without (?i), or nil for an assertion. With that

@@ -48,7 +48,28 @@ func EscapedText(text string) string {
 // Escaped returns e with escapes in place of the characters that a path has only as escapes. The groups stay
 // the same. If the result is too large to be parsed, Escaped returns e and an error.
 func (e *Expr) Escaped() (*Expr, error) {
-	text := escapedText(e.text)
+	return e.derived(replaceAtoms(e.text, isEscaped, atom.alternatives))
+}
+
+// InBothSpellings returns e with its escape beside each literal punctuation mark that only some clients escape,
+// so that ^/a\(1\) also matches /a%281%29. Classes stay as they are. It fails as [Expr.Escaped] does.
+func (e *Expr) InBothSpellings() (*Expr, error) {
+	return e.derived(replaceAtoms(e.text, isPunctuation, atom.spellings))
+}
+
+func isPunctuation(r rune) bool { return r < utf8.RuneSelf && escape.IsPunctuation(byte(r)) }
+
+// spellings returns a and its escape if a is one punctuation mark, and otherwise nil.
+func (a atom) spellings() []string {
+	class := a.class()
+	if len(class) != 2 || class[0] != class[1] || !isPunctuation(class[0]) {
+		return nil
+	}
+	return []string{a.text, fmt.Sprintf("%%%X", class[0])}
+}
+
+// derived parses a text that has been made from that of e.
+func (e *Expr) derived(text string) (*Expr, error) {
 	if text == e.text {
 		return e, nil
 	}
@@ -66,12 +87,13 @@ func (e *Expr) writtenAs(original *Expr) *Expr {
 	return &derived
 }
 
-// escapedText is Escaped for the text of a valid expression.
-func escapedText(text string) string {
+// replaceAtoms replaces each atom of a valid expression that may match a wanted character by its alternatives,
+// unless those are nil.
+func replaceAtoms(text string, isWanted func(rune) bool, alternatives func(atom) []string) string {
 	var b strings.Builder
 	written := 0
-	forEachAtom(text, func(a atom) {
-		with, end := a.alternatives(), a.offset+a.width
+	forEachAtom(text, isWanted, func(a atom) {
+		with, end := alternatives(a), a.offset+a.width
 		if with == nil {
 			return
 		}

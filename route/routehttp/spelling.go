@@ -105,7 +105,7 @@ func plainSpelling(path string, kept []int) string {
 		position += strings.Count(path[:i], "/")
 		_, isKept := slices.BinarySearch(kept, position)
 		c, width := escape.OctetAt(path, i)
-		if isPunctuation(c) && !isKept {
+		if escape.IsPunctuation(c) && !isKept {
 			plain.WriteString(path[:i])
 			plain.WriteByte(c)
 		} else {
@@ -117,15 +117,10 @@ func plainSpelling(path string, kept []int) string {
 	return plain.String()
 }
 
-// isPunctuation reports whether a segment of a clean path can have c in two spellings that a table tells apart.
-func isPunctuation(c byte) bool {
-	return escape.Class[c]&(escape.Path|escape.Unreserved) == escape.Path && c != '/'
-}
-
 func hasEscapedPunctuation(text string) bool {
 	for i := strings.IndexByte(text, '%'); i >= 0; i = strings.IndexByte(text, '%') {
 		c, width := escape.OctetAt(text, i)
-		if isPunctuation(c) {
+		if escape.IsPunctuation(c) {
 			return true
 		}
 		text = text[i+width:]
@@ -135,7 +130,7 @@ func hasEscapedPunctuation(text string) bool {
 
 func hasPunctuation(text string) bool {
 	for i := range len(text) {
-		if isPunctuation(text[i]) {
+		if escape.IsPunctuation(text[i]) {
 			return true
 		}
 	}
