@@ -75,10 +75,8 @@ const (
 //
 // The errors are [*WeightError], [ErrNginxName] and [ErrNginxCollision], and
 // leave dst unchanged. Backend names and options may contain letters, digits
-// and _ . : / @ -, and the key may also contain $.
-//
-// nginx ends the name of a variable at "-" or ".", so the key $http_x-user-id is the same for
-// everyone, and sends them all to one backend. Write $http_x_user_id for that header.
+// and _ . : / @ -, and the key may also contain $. nginx ends the name of a variable
+// at a hyphen, so a key such as $http_x-user-id is refused.
 //
 // If you set a key such as $cookie_id, all blocks with that key divide the users in the same way, so
 // their canaries share their users. To avoid that, write each rule with a call of its own, and put
@@ -103,6 +101,10 @@ func AppendNginx(dst []byte, rules []NginxRule, opts *NginxOptions) (config []by
 	}
 	if !isNginxWord(o.Invalid, "") {
 		return dst, nil, fmt.Errorf("%w: invalid target %q: %s", ErrNginxName, o.Invalid, upstreamAdvice)
+	}
+	if cutsNameAtHyphen(o.Key) {
+		return dst, nil, fmt.Errorf(`%w: key %q: a variable's name ends at a hyphen, so write the header X-User as $http_x_user, `+
+			"and put any other text before the variable", ErrNginxName, o.Key)
 	}
 	if !isNginxWord(o.Key, "$") || !validVariableRefs(o.Key) {
 		return dst, nil, fmt.Errorf("%w: key %q: %s", ErrNginxName, o.Key, keyAdvice)
@@ -158,6 +160,19 @@ func isNginxWord(s, extra string) bool {
 		}
 	}
 	return s != ""
+}
+
+// cutsNameAtHyphen reports whether key has a variable such as $http_x-user. nginx reads that as the header X
+// and the text "-user", which is the same for all clients.
+func cutsNameAtHyphen(key string) bool {
+	for _, variable := range strings.Split(key, "$")[1:] {
+		kind, _, _ := strings.Cut(variable, "_")
+		isNamedByUser := kind == "http" || kind == "cookie" || kind == "arg"
+		if isNamedByUser && strings.Contains(strings.TrimSuffix(variable, "-"), "-") {
+			return true
+		}
+	}
+	return false
 }
 
 // validVariableRefs reports whether every dollar sign in s is followed by a
