@@ -276,3 +276,12 @@ func TestWrongArgumentsPanic(t *testing.T) {
 		}()
 	}
 }
+
+func TestAServerThatDoesNotAnswerIsTriedOnlyInItsOwnTurns(t *testing.T) {
+	var crashes atomic.Int32
+	h := splithttp.Handler(pickerOf(t, split.Backend{Weight: 1}), nil, servers{crashingProxy(t, &crashes), echoingProxy(t)})
+	for range 10 {
+		assert.Equal(t, "/a", outcome(h, httptest.NewRequest("GET", "/a", nil)))
+	}
+	assert.EqualValues(t, 5, crashes.Load())
+}

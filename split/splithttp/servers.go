@@ -48,8 +48,8 @@ func (v *version) take(c candidates, tried map[*server]bool) turn {
 	if len(v.servers) == 0 {
 		return turn{}
 	}
-	next := &v.servers[v.turns.Add(1)%uint64(len(v.servers))]
-	if next.isAmong(c, tried) {
+	if len(tried) == 0 { // a retry that took a turn would make the failed server the next request's first choice too
+		next := &v.servers[v.turns.Add(1)%uint64(len(v.servers))]
 		if t := next.take(c); t.server != nil {
 			return t
 		}
@@ -97,7 +97,7 @@ func (s *server) isAmong(c candidates, tried map[*server]bool) bool {
 	return p == nil || c == readyOrPaused || !p.isProbed.Load() && !time.Now().Before(p.end)
 }
 
-// take returns the zero turn if, since isAmong, another request has paused s or has begun to probe it.
+// take returns the zero turn if s is not among c, as when another request has just begun to probe it.
 func (s *server) take(c candidates) turn {
 	p := s.pause.Load()
 	switch {
