@@ -29,9 +29,9 @@ import (
 // Dots and "$" at the end of a prefix are ignored, unless its last segment has nothing else. So /admin.v1.
 // guards /admin.v1.Users/Delete, and /metrics$ is the same as /metrics.
 //
-// Write the prefixes as they arrive at the guard. In case you do not, each is also guarded below the prefix of a
-// [Mount] that is next, or that is directly inside that. But Guard cannot see a Mount behind rules or behind a
-// handler of another package, such as a router, and there "/admin" would guard nothing in the example.
+// Write the prefixes as they arrive at the guard. In case you do not, each is also compared with the path that an
+// outer [Mount] or [Handler] has got, and is guarded below the prefix of a Mount that is next, or directly inside that.
+// But Guard cannot see a Mount behind rules or a router, and there "/admin" would guard nothing in the example.
 //
 // In WebDAV, a request for one path can reach others. So Guard checks every request with a Destination header,
 // and every request for a folder above a prefix unless its method is GET, HEAD, POST, PUT, PATCH or OPTIONS.

@@ -14,6 +14,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/readdress/readdress/internal/escape"
+	"github.com/readdress/readdress/internal/httpcopy"
 	"github.com/readdress/readdress/rewrite"
 )
 
@@ -61,7 +62,8 @@ func hasManySpellings(c rune) bool {
 	return c == ';' || c >= utf8.RuneSelf || escape.Class[c]&escape.Path == 0
 }
 
-// guardedPaths are the prefixes of a Guard, which apply to the path as it arrives and as each mount passes it on.
+// guardedPaths are the prefixes of a Guard, which apply to the path as it arrives, as the mounts around the guard
+// have got it, and as those inside pass it on.
 type guardedPaths struct {
 	prefixes guardedPrefixes
 	mounts   []string // their decoded prefixes without a final slash, the outermost first
@@ -102,6 +104,11 @@ func (g guardedPaths) exempts(r *http.Request) bool {
 	path, reachesBelow := r.URL.Path, mayReachBelow(r)
 	if len(r.Header[destination]) > 0 || g.prefixes.mayBeReached(path, reachesBelow) {
 		return false
+	}
+	for m := httpcopy.RecordOf(r).Mount(); m != nil; m = m.Earlier().Mount() {
+		if g.prefixes.mayBeReached(m.Original.URL.Path, reachesBelow) {
+			return false
+		}
 	}
 	for _, mount := range g.mounts {
 		rest, isMounted := cutMount(path, mount)

@@ -271,3 +271,16 @@ func BenchmarkGuard(b *testing.B) {
 		cost.Ratio(b, "GuardExcept/"+c.name, serving(mux), serving(rewritehttp.GuardExcept(next, requireLogin, "/{$}", "/login", "/api/")))
 	}
 }
+
+func TestGuardInsideMountsAlsoTakesThePathsOfTheClient(t *testing.T) {
+	refuse := func(http.Handler) http.Handler { return http.NotFoundHandler() }
+	page := http.HandlerFunc(func(http.ResponseWriter, *http.Request) {})
+	for _, prefix := range []string{"/admin", "/en/admin", "/shop/en/admin"} {
+		h := rewritehttp.Mount("/shop", rewritehttp.Mount("/en", rewritehttp.Guard(page, refuse, prefix)))
+		for target, want := range map[string]int{"/shop/en/Admin/x": http.StatusNotFound, "/%73hop/en/admin": http.StatusNotFound, "/shop/en/cart": http.StatusOK} {
+			w := httptest.NewRecorder()
+			h.ServeHTTP(w, read(t, "GET "+target))
+			assert.Equal(t, want, w.Code, "%s with %s", target, prefix)
+		}
+	}
+}
