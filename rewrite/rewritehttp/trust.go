@@ -13,9 +13,8 @@ import (
 // can send X-Forwarded-Proto, so let isHTTPS believe that header only if it comes from the balancer.
 //
 // Put it outside all mounts, rewrites and lists of redirects. Locations are then mapped back for a client
-// that uses https, package redirecthttp matches that scheme, and [SetForwarded] sends it. The request's
-// URL and TLS fields are not changed, and [URL] and the choice of routes still go by the connection.
-// So on a plain listener, such a request matches the routes with "scheme: http", and not those with https.
+// that uses https, packages routehttp and redirecthttp match that scheme, and [SetForwarded] sends it. The
+// request's URL and TLS fields are not changed, and [URL] still goes by the connection.
 //
 // [NewProxy] takes such a request for one from the balancer. It sends X-Forwarded-Proto: https, and appends
 // to X-Forwarded-For instead of replacing it. It also passes on X-Real-IP and some other headers of balancers.

@@ -38,24 +38,6 @@ func ExampleNewHandler() {
 	// 400 []
 }
 
-// The wildcards and parameters of other routers are valid here, but only as literal text.
-func ExampleNewHandler_lint() {
-	h := http.NotFoundHandler()
-	routes := []route.Route[http.Handler]{routehttp.On("/", h), routehttp.On("/admin/*", h), routehttp.On("GET /users/:id", h)}
-	_, err := routehttp.NewHandler(nil, routes...)
-	fmt.Println(err)
-
-	table, _ := route.NewTable(routes, nil) // NewHandler reports the errors
-	warnings := table.Lint()                // each has the route's index, a cause and a remedy
-	for _, warning := range warnings {
-		fmt.Println(warning.Index, routes[warning.Index].Pattern.Path)
-	}
-	// Output:
-	// <nil>
-	// 1 /admin/*
-	// 2 /users/:id
-}
-
 func ExampleOn() {
 	stable := http.HandlerFunc(func(http.ResponseWriter, *http.Request) { fmt.Println("stable") })
 	canary := http.HandlerFunc(func(http.ResponseWriter, *http.Request) { fmt.Println("canary") })

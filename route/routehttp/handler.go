@@ -33,11 +33,11 @@ type Options struct {
 //
 //	routehttp.On("/app/", rewritehttp.Mount("/app", proxy))
 //
-// Invalid routes, duplicates as in [route.Table.Conflicts], and nil handlers are reported in a
-// [route.RouteErrors], by their indexes in routes. The handler then answers every request with 500,
-// because the missing route might have a login. Some mistakes are valid: /admin/* and /users/:id
-// are literal text, as in a ServeMux, and a [route.Regex] always loses to a route for /. To find those,
-// build a table of the routes, and call [route.Table.Lint] and [route.Table.Shadows].
+// Invalid routes, duplicates as in [route.Table.Conflicts], nil handlers and the patterns of other routers,
+// such as /admin/* and /users/:id, are reported in a [route.RouteErrors], by their indexes in routes. The handler
+// then answers every request with 500, because the missing route might have a login. For rarer mistakes, such as
+// a [route.Regex] that always loses to a route for /, build a table of the routes, and call [route.Table.Lint]
+// and [route.Table.Shadows].
 //
 // The handler is safe for concurrent use. Later changes to opts or routes do not affect it.
 //
@@ -81,7 +81,8 @@ type Options struct {
 //   - Hosts are compared without their case, port and final dot, in patterns too.
 //   - Patterns that overlap are accepted, and the leftmost literal segment decides. So /pub/ gets
 //     /pub/admin/, unless the route /{tenant}/admin/ has a higher Priority.
-//   - Patterns with "?", "#", "//", a dot-segment, or a stray "%" or "}" are errors.
+//   - Patterns with "?", "#", "//", a dot-segment, or a stray "%" or "}" are errors, and so are segments such
+//     as * and :id. To match those as text, write %2A and %3Aid.
 //   - The path values of an outer ServeMux stay, unless the route has one of the same name.
 //   - Escapes are always kept. The ServeMux of Go 1.26 decodes or doubles them in its redirects, whereas that
 //     of Go 1.27 keeps them too. Both take %2F for a slash if it is a whole segment, or if the path has a
@@ -113,6 +114,7 @@ func NewHandler(opts *Options, routes ...route.Route[http.Handler]) (http.Handle
 	}
 	h := &handler{routes: set, notFound: http.NotFoundHandler()}
 	h.readsHeaders = slices.ContainsFunc(routes, func(r route.Route[http.Handler]) bool { return len(r.When.Headers)+len(r.When.Cookies) > 0 })
+	h.readsScheme = slices.ContainsFunc(routes, func(r route.Route[http.Handler]) bool { return r.When.Scheme != "" })
 	if opts.Input != nil {
 		h.input = *opts.Input
 	}
@@ -127,6 +129,7 @@ type handler struct {
 	input        rewrite.Input
 	notFound     http.Handler
 	readsHeaders bool // a route has a condition on a header or a cookie
+	readsScheme  bool
 }
 
 func (h *handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
@@ -141,6 +144,9 @@ func (h *handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if err != nil {
 		refuse(w, err)
 		return
+	}
+	if h.readsScheme {
+		u.Scheme = schemeOfClient(r, &u)
 	}
 	next, asked, err := h.chooseAndWatch(r, &u)
 	if len(asked) > 0 {

@@ -38,10 +38,10 @@ func TestTheUpstreamsOwnPathNeedsTheSameRoute(t *testing.T) {
 	}
 }
 
-// The client's next request will come through the balancer too, and be routed as http again.
-func TestRoutesIgnoreTrustHTTPS(t *testing.T) {
+// The client's next request will come through the balancer too, and get the same route.
+func TestRouteGoesByTheSchemeThatIsTrusted(t *testing.T) {
 	program := rewrite.MustCompile([]rewrite.Rule{{Action: rewrite.RewriteURL("/index.php?p={id}", "/posts/{id}")}}, nil)
-	table, err := route.NewTable([]route.Route[bool]{{When: route.Conditions{Scheme: "http"}}}, nil)
+	table, err := route.NewTable([]route.Route[bool]{{When: route.Conditions{Scheme: "https"}}}, nil)
 	require.NoError(t, err)
 	var got string
 	proxy := http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
@@ -52,4 +52,16 @@ func TestRoutesIgnoreTrustHTTPS(t *testing.T) {
 	})
 	rewritehttp.TrustHTTPS(proxy, func(*http.Request) bool { return true }).ServeHTTP(nil, httptest.NewRequest("GET", "/index.php?p=7", nil))
 	assert.Equal(t, "https://example.com/posts/8?p=3", got)
+}
+
+func TestHandlerGoesByTheSchemeThatIsTrusted(t *testing.T) {
+	toHTTPS := routehttp.On("/", http.RedirectHandler("https://example.com/", http.StatusMovedPermanently))
+	toHTTPS.When.Scheme = "http"
+	h, err := routehttp.NewHandler(nil, toHTTPS)
+	require.NoError(t, err)
+	for isHTTPS, want := range map[bool]int{false: http.StatusMovedPermanently, true: http.StatusNotFound} {
+		w := httptest.NewRecorder()
+		rewritehttp.TrustHTTPS(h, func(*http.Request) bool { return isHTTPS }).ServeHTTP(w, httptest.NewRequest("GET", "/", nil))
+		assert.Equal(t, want, w.Code)
+	}
 }

@@ -172,3 +172,20 @@ func TestAllocsOfPatterns(t *testing.T) {
 		}), target)
 	}
 }
+
+func TestPatternsOfOtherRoutersAreRefusedUnlessTheyAreEscaped(t *testing.T) {
+	status := func(pattern, target string) int {
+		h, _ := routehttp.NewHandler(nil, routehttp.On(pattern, http.RedirectHandler("/login", http.StatusFound)))
+		w := httptest.NewRecorder()
+		h.ServeHTTP(w, httptest.NewRequest("GET", target, nil))
+		return w.Code
+	}
+	escape := strings.NewReplacer("*", "%2A", ":", "%3A")
+	for _, path := range []string{"/admin/*", "/admin/**", "/a/*/b", "/files/*rest", "/users/:id", "/users/:id/edit"} {
+		assert.Equal(t, http.StatusInternalServerError, status(path, path), path)
+		assert.Equal(t, http.StatusFound, status(escape.Replace(path), path), path)
+	}
+	for _, path := range []string{"/wiki/Talk:A", "/jobs:cancel", "/img/*.png", "/a*", "/:", "/:8080"} {
+		assert.Equal(t, http.StatusFound, status(path, path), path)
+	}
+}

@@ -95,6 +95,8 @@ func RouteWithPattern[T any](
 		return none, nil, err
 	}
 	u := client
+	u.Scheme = schemeOfClient(r, &client)
+	routed := u
 	watched := watch(r)
 	value, result, err := t.Route(&u, watched, rules, nil)
 	asked := watched.finish()
@@ -115,9 +117,21 @@ func RouteWithPattern[T any](
 		}
 		result = result.Then(after)
 	}
-	own := &router[T]{table: t, rules: rules, routed: client, asked: asked}
+	if result.Changed()&rewrite.SchemeChanged == 0 {
+		u.Scheme = client.Scheme // a Record has the connection's, and finds out about a balancer itself
+	}
+	own := &router[T]{table: t, rules: rules, routed: routed, asked: asked}
 	own.record.Router, own.record.Program, own.record.Hook = own, program, rewrite.AfterLocation
 	return value, own.record.Copy(r, &httpcopy.Change{Before: client, After: u, Result: result}, ""), nil
+}
+
+// schemeOfClient returns the scheme by which r is routed, which behind [rewritehttp.TrustHTTPS] need not be
+// that of its URL u.
+func schemeOfClient(r *http.Request, u *rewrite.URL) string {
+	if r.TLS == nil && httpcopy.TrustsHTTPS(r.Context()) {
+		return "https"
+	}
+	return u.Scheme
 }
 
 // Status returns the status with which a proxy answers err: 404 if there is no

@@ -24,7 +24,7 @@ func (c *router[T]) Vary() []string { return c.asked }
 
 // SameRoute implements rewrite.Router.
 func (c *router[T]) SameRoute(u rewrite.URL) bool {
-	if c.record.IsBehindTLSBalancer() { // the client uses https, but its requests are routed as http
+	if c.record.IsBehindTLSBalancer() { // the client's next request is routed as this one was
 		u.Scheme = c.routed.Scheme
 	}
 	header := new(inspect.UnknownHeader)

@@ -9,7 +9,9 @@ import (
 	"maps"
 	"math"
 	"net/http"
+	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/readdress/readdress/internal/inspect/inroute"
 	"github.com/readdress/readdress/internal/nilcheck"
@@ -37,7 +39,7 @@ func newRouteSet(given []route.Route[http.Handler], opts route.Options) (*routeS
 
 	table, err := route.NewTable(routes, &opts)
 	invalid, _ := errors.AsType[route.RouteErrors](err)
-	faults := slices.Concat(invalidRoutes(given, entries, invalid), duplicates(entries, endpoints, table.Conflicts()), nilHandlers(given))
+	faults := slices.Concat(invalidRoutes(given, entries, invalid), duplicates(entries, endpoints, table.Conflicts()), nilHandlers(given), foreignPatterns(given))
 	if len(faults) > 0 {
 		slices.SortStableFunc(faults, func(a, b *route.RouteError) int { return cmp.Compare(a.Index, b.Index) })
 		return nil, faults
@@ -121,6 +123,23 @@ func nilHandlers(given []route.Route[http.Handler]) (faults route.RouteErrors) {
 		if nilcheck.IsNil(given[i].Value) {
 			faults = append(faults, &route.RouteError{Index: i, Field: "Value", Err: errNilHandler})
 		}
+	}
+	return faults
+}
+
+// foreignSegment matches the wildcard and the parameter of other routers, as in /admin/* and /users/:id.
+var foreignSegment = regexp.MustCompile(`/(?:\*\*?|[*:][A-Za-z_]\w*)(?:/|$)`)
+
+// foreignPatterns reports the routes that would match none of the paths that their author meant. Their requests
+// would go to a wider route, which may lack their login.
+func foreignPatterns(given []route.Route[http.Handler]) (faults route.RouteErrors) {
+	for i, r := range given {
+		if isExpression(r.Pattern.Type) || !strings.ContainsAny(r.Pattern.Path, "*:") || !foreignSegment.MatchString(r.Pattern.Path) {
+			continue
+		}
+		err := fmt.Errorf("%.128q is written for another router: write /admin/ for all paths below /admin, and {id} for a parameter, "+
+			`or write %%2A for a "*" and %%3A for a ":" that is meant as text`, r.Pattern.Path)
+		faults = append(faults, &route.RouteError{Index: i, Field: "Pattern.Path", Err: err})
 	}
 	return faults
 }
