@@ -94,9 +94,9 @@ type Options struct {
 // caller's request. [RouteWithPattern] describes the values. If a route has several methods, Pattern
 // names that of the request.
 //
-// Nested routers share their path values, even across a shallow copy of the request, so the inner
-// one writes to a map that handlers outside it read. Do not put an [http.TimeoutHandler] between
-// them, because it lets both run at once. Put it around the outermost router or the innermost handler.
+// As with nested ServeMuxes, replacing a value of an outer router does not change it outside a mount. New
+// names are written to a map that all shallow copies of the request share, so put an [http.TimeoutHandler]
+// around the outermost router or the innermost handler, and not between two routers.
 //
 // The request is copied only if cleaning changes its URL. When the route's handler returns or panics,
 // the caller's request then gets the Pattern of the copy, and the copy's uploaded files are removed.

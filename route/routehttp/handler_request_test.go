@@ -136,3 +136,24 @@ func TestNestedRoutersShareTheirPathValues(t *testing.T) {
 	outer.ServeHTTP(httptest.NewRecorder(), r)
 	assert.Equal(t, "7", r.PathValue("id"))
 }
+
+func TestAnInnerRouteLeavesTheValuesOutsideItsMountAlone(t *testing.T) {
+	var inside, outside string
+	inner, err := routehttp.NewHandler(nil, routehttp.On("/{shop}/{id}", http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		inside = r.PathValue("id")
+	})))
+	require.NoError(t, err)
+	logging := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		rewritehttp.Mount("/shops", inner).ServeHTTP(w, r)
+		outside = r.PathValue("id")
+	})
+	ours, err := routehttp.NewHandler(nil, routehttp.On("/shops/{id}/", logging))
+	require.NoError(t, err)
+	mux := http.NewServeMux()
+	mux.Handle("/shops/{id}/", logging)
+	for _, outer := range []http.Handler{ours, mux} {
+		outer.ServeHTTP(httptest.NewRecorder(), httptest.NewRequest("GET", "/shops/acme/7", nil))
+		assert.Equal(t, "7", inside)
+		assert.Equal(t, "acme", outside)
+	}
+}

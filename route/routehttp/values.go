@@ -15,7 +15,7 @@ import (
 func setPathValues[T any](r *http.Request, t *route.Table[T], p *route.Pattern, path string) {
 	if isExpression(p.Type) {
 		for _, c := range inroute.Captures(t, p.Path, path) {
-			r.SetPathValue(c.Name, decoded(c.Text))
+			setPathValue(r, c.Name, decoded(c.Text))
 		}
 		return
 	}
@@ -24,8 +24,20 @@ func setPathValues[T any](r *http.Request, t *route.Table[T], p *route.Pattern, 
 		if hasEscapes {
 			value = decoded(value)
 		}
-		r.SetPathValue(name, value)
+		setPathValue(r, name, value)
 	}
+}
+
+// setPathValue sets a value in r alone. A shallow copy of a request shares its path values with the original, so
+// replacing one would also change what the handlers outside a mount read as the value of their own route.
+func setPathValue(r *http.Request, name, value string) {
+	if r.PathValue(name) != "" {
+		own := r.Clone(r.Context()) // the only way to copy the values
+		own.URL, own.Header, own.Trailer = r.URL, r.Header, r.Trailer
+		own.Form, own.PostForm, own.MultipartForm = r.Form, r.PostForm, r.MultipartForm
+		*r = *own
+	}
+	r.SetPathValue(name, value)
 }
 
 func isExpression(t route.PathType) bool { return t == route.Regex || t == route.RegexFirst }

@@ -55,7 +55,7 @@ func (l layout) setPathValues(r *http.Request) {
 		if end < 0 || p.isRest {
 			end = len(rest)
 		}
-		r.SetPathValue(p.name, rest[:end-p.after])
+		setPathValue(r, p.name, rest[:end-p.after])
 		rest = rest[end:]
 	}
 }
