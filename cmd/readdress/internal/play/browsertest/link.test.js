@@ -15,6 +15,14 @@ test('a link keeps any text', async () => {
   assert.deepEqual(await decode(fragment, [], LIMIT), state);
 });
 
+test('a link leaves out the values of headers with credentials', async () => {
+  for (const name of ['Authorization', 'proxy-authorization', 'Cookie', ' cookie ']) {
+    const { fragment, redacted } = await encode({ headers: `X-A: 1\n${name}: a=hunter2; b=c\nX-B: 2`, files: [] }, [], LIMIT);
+    assert.equal(redacted, true);
+    assert.equal((await decode(fragment, [], LIMIT)).headers, `X-A: 1\n${name}: omitted\nX-B: 2`);
+  }
+});
+
 // Commit 3831f50 made this link. It stands for those that people have shared, so never change it.
 test('a stored link opens', async () => {
   const fragment = '#v1.eJw9yj0KgCAYgOG7vLPY7lXEQcKo-FTwBwrxZm1drK1nfga9CIZ9eR8U2yGhYuwg-RgwlC6h6rPmhKKFq2Gwjqn-IXn1om8fhenmBzvwGuU';

@@ -31,7 +31,7 @@ export function withoutSecrets(text) {
  * @param {number} limit the largest size of the JSON in bytes
  */
 export async function encode(state, local, limit) {
-  const headers = state.headers?.replace(/^([ \t]*(?:proxy-)?authorization[ \t]*:).*/gim, '$1 omitted');
+  const headers = state.headers?.replace(/^([ \t]*(?:(?:proxy-)?authorization|cookie)[ \t]*:).*/gim, '$1 omitted');
   let redacted = headers !== state.headers;
   const files = state.files.map(({ name, text }) => {
     if (local.some((file) => file.name === name && file.text === text)) return { name };

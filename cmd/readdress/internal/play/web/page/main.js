@@ -150,7 +150,7 @@ async function share() {
     const { fragment, redacted } = await encode(currentState(), [], setup.maxQuery);
     await copy(location.origin + location.pathname + fragment, [
       `Link copied. It contains the request and the text of ${count(editor.files.length, 'file')}.`,
-      redacted ? 'Secrets and Authorization headers were left out.' : '',
+      redacted ? 'Secrets, cookies and Authorization headers were left out.' : '',
       setup.wasm ? '' : 'It opens wherever readdress play runs on this port.',
     ].join(' '));
   } catch (error) {
