@@ -54,6 +54,12 @@ type Redirect struct {
 	// URL that does not match or change is not redirected. If finding all matches
 	// could exceed RegexpLimits.Budget, were every instruction to run at every byte, the error is
 	// rewrite.ErrBudget.
+	//
+	// Text of the request's path or query that directly follows the host begins the path, so
+	// https://new.example$1 always leads to new.example. If such text cuts off the domain of
+	// https://$1.new.example/, the error is ErrLocation. It can end the host only where the
+	// template leaves that open, as https://$1/ and https://shop.$1/ do, or if the host remains
+	// a single label.
 	Pattern  string
 	Template string
 
@@ -299,9 +305,9 @@ func (r *Redirector) fromPattern(u rewrite.URL) (string, error) {
 	if searches == 0 {
 		return "", rewrite.ErrBudget
 	}
-	normal, path, begin := text, "", 0
+	normal, path := text, ""
+	begin := len(text) - len(u.AppendTarget(nil))
 	if strings.Contains(u.Path, "%") {
-		begin = len(text) - len(u.AppendTarget(nil))
 		path = string(escape.AppendNormal(nil, u.Path, true))
 		normal = text[:begin] + path + text[begin+len(u.Path):]
 	}
@@ -315,6 +321,24 @@ func (r *Redirector) fromPattern(u rewrite.URL) (string, error) {
 	if path != "" {
 		toSource(matches, u.Path, begin, len(path))
 	}
+	location := r.replace(text, matches)
+	switch {
+	case location == text:
+		return "", nil
+	case len(location) > maxLocation:
+		return "", rewrite.ErrTooLong
+	}
+	outline := r.replace(hideTarget(text, begin), matches)
+	location, err := endHost(location, outline)
+	if err != nil {
+		return "", err
+	}
+	return allowed(location, hostname.Check)
+}
+
+// replace returns text with the template in place of each match. It stops once the result is
+// longer than maxLocation.
+func (r *Redirector) replace(text string, matches [][]int) string {
 	var out []byte
 	at := 0
 	for _, m := range matches {
@@ -322,17 +346,10 @@ func (r *Redirector) fromPattern(u rewrite.URL) (string, error) {
 		out = r.pattern.ExpandString(out, r.template, text, m)
 		at = m[1]
 		if len(out) > maxLocation {
-			return "", rewrite.ErrTooLong
+			return string(out)
 		}
 	}
-	location := string(append(out, text[at:]...))
-	switch {
-	case location == text:
-		return "", nil
-	case len(location) > maxLocation:
-		return "", rewrite.ErrTooLong
-	}
-	return allowed(location, hostname.Check)
+	return string(append(out, text[at:]...))
 }
 
 // allowed returns a location that a request had a part in, if it is a path of the

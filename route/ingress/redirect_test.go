@@ -67,7 +67,7 @@ func TestRedirect(t *testing.T) {
 		{"an escape of the query", &ingress.Redirect{Pattern: `\?a$`, Template: "?b"}, "http://h/%61?%61", 0, ""},
 		{"an escape and no match", &ingress.Redirect{Pattern: `^https://`, Template: "http://"}, "http://h/%61", 0, ""},
 		{"a path of two slashes", &ingress.Redirect{Pattern: `^http://h/(.*)$`, Template: "/$1"}, "http://h//evil.example.com/", 0, "400"},
-		{"userinfo from the path", &ingress.Redirect{Pattern: `^http://h/(.*)$`, Template: "https://site.example.com$1"}, "http://h/@evil.example.com/", 0, "400"},
+		{"userinfo from the path", &ingress.Redirect{Pattern: `^http://h/(.*)$`, Template: "https://site.example.com$1"}, "http://h/@evil.example.com/", 0, "https://site.example.com/@evil.example.com/"},
 		{"no URL", &ingress.Redirect{Pattern: `^.*$`, Template: "ftp://x/"}, "http://h/", 0, "400"},
 		{"longer than a Location may be", &ingress.Redirect{Pattern: `[^:/]`, Template: strings.Repeat("x", 1000)}, "http://h/abcdefghijklmnopqrstuvwxyz", 0, "400"},
 	} {

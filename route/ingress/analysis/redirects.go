@@ -258,10 +258,24 @@ func (t *trial) comparePatterns(a, b *ingress.Redirect) bool {
 			}
 		}
 	}
-	if d.reason != "" {
+	if d.reason != "" || endHostsDifferently(a.Template, b.Template) {
 		t.unproved = "the redirects are written too differently"
 	}
 	return redirects
+}
+
+// fixedHost matches a template up to the first capture in its host, or else up to the end of that.
+var fixedHost = regexp.MustCompile(`://([^/?#$]*)(\$?)`)
+
+// endHostsDifferently reports whether two templates can give different Locations although they expand
+// to the same text. A capture directly after the host begins the path, so it matters where that is.
+func endHostsDifferently(a, b string) bool {
+	x, y := fixedHost.FindStringSubmatch(a), fixedHost.FindStringSubmatch(b)
+	if x == nil || y == nil {
+		return false
+	}
+	hasCapture := x[2] != "" || y[2] != ""
+	return hasCapture && x[1] != y[1]
 }
 
 // expand returns a branch whose "path" is the whole Location that r makes of urls, which its

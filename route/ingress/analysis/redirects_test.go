@@ -73,3 +73,14 @@ func TestSameRulesDifferInTheDefaultPort(t *testing.T) {
 		assert.Equal(t, want == "", len(report.Found) == 0, rules)
 	}
 }
+
+// Both templates expand to the same text, but only the second lets /w/.example choose the domain.
+func TestTemplatesThatEndTheHostElsewhere(t *testing.T) {
+	redirecting := func(path, template string) *site.Site {
+		return siteOf(t, entry{Redirect: &ingress.Redirect{Pattern: `^https?://[^/]+` + path, Template: template}})
+	}
+	report := analysis.Compare(redirecting(`/w/(.*)$`, "https://w$1/"), redirecting(`/(w)/(.*)$`, "https://$1$2/"), nil)
+	assert.NotEqual(t, analysis.Proved, report.Verdict)
+	report = analysis.Compare(redirecting(`/w(/.*)$`, "https://w.example$1"), redirecting(`/w/(.*)$`, "https://w.example/$1"), nil)
+	assert.Equal(t, analysis.Proved, report.Verdict)
+}

@@ -65,12 +65,14 @@ func TestPatternsThatAreWrittenForAPath(t *testing.T) {
 func TestCapturesThatLengthenTheHost(t *testing.T) {
 	const lengthens = "rule-scope: .*clients can lengthen the target's host"
 	for _, c := range []struct{ route, pattern, template, want string }{
-		{"/", `/wiki(.*)`, "https://wiki.example$1", lengthens + ".*/wiki.other.invalid leads to wiki.example.other.invalid"},
-		{"/", `/wiki(?P<rest>[a-z]+)$`, "https://wiki.example${rest}/", lengthens},
-		{"/", `/wiki`, "https://wiki.example", lengthens},
-		{"/wiki", `/wiki/(.*)`, "https://wiki.example$1", lengthens},
+		{"/", `/wiki(.*)`, "https://wiki.$1", lengthens},
+		{"/", `/go/(.*)`, "https://shop.$1/", lengthens + ".*leads to shop."},
+		{"/", `/wiki(.*)`, "https://wiki.example$1", ""},
+		{"/", `/wiki(?P<rest>[a-z]+)$`, "https://wiki.example${rest}/", ""},
+		{"/", `/wiki`, "https://wiki.example", ""},
+		{"/wiki", `/wiki/(.*)`, "https://wiki.example$1", ""},
 		{"/wiki", `/wiki(.*)`, "https://wiki.example$1", ""},
-		{"/", `/w/(.*)`, "https://$1.wiki.example/", lengthens},
+		{"/", `/w/(.*)`, "https://$1.wiki.example/", ""},
 		{"/", `(.*)`, "https://wiki.example$1", ""},
 		{"/", `/wiki([/?].*)?$`, "https://wiki.example$1", ""},
 		{"/", `/wiki(.*)`, "https://wiki.example/$1", ""},
