@@ -135,9 +135,20 @@ func (known policySettings) settingsOf(e *ingress.Entry) [][]ingress.Setting {
 	}
 	lists := [][]ingress.Setting{append(own, rest.Settings()...)}
 	for i := range e.Backends {
-		lists = append(lists, e.Backends[i].Settings())
+		lists = append(lists, backendSettings(&e.Backends[i]))
 	}
 	return lists
+}
+
+// backendSettings returns the settings of b, with the protocols that those do not tell apart. A gRPC
+// call goes in HTTP/2 to a backend without a protocol, but not to one with HTTP1. The body of any
+// request to a backend with GRPC is streamed, which it need not be with HTTP2.
+func backendSettings(b *ingress.Backend) []ingress.Setting {
+	list := b.Settings()
+	if b.Protocol == ingress.HTTP1 || b.Protocol == ingress.GRPC {
+		list = append(list, ingress.Setting{Name: ingress.SettingProtocol, Text: string(b.Protocol)})
+	}
+	return list
 }
 
 // defaultCookiePath describes the path that package sitehttp gives to an affinity cookie without one.

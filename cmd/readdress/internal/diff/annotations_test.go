@@ -19,7 +19,7 @@ func TestOnlyExactAnnotationsAreProved(t *testing.T) {
 		keywords = "haproxy-ingress.github.io/affinity: cookie, ingress.kubernetes.io/session-cookie-keywords: "
 	)
 	for _, c := range []struct{ class, a, b, configured, handled, want string }{
-		{class: "nginxorg", a: "nginx.org/websocket-services: web", want: "differs in nginx.org/websocket-services"},
+		{class: "nginxorg", a: "nginx.org/websocket-services: web", want: "different protocol"},
 		{class: "nginx", a: retries + "error timeout invalid_header", want: "undecided"},
 		{class: "nginx", a: retries + "error invalid_header", b: retries + "error invalid_header", want: "proved"},
 		{class: "nginx", a: retries + "timeout error", want: "proved"},

@@ -224,6 +224,8 @@ func (d *Diff) ignore(s ingress.Setting, of, other *site.Route) bool {
 		return true
 	case s.Name == ingress.SettingPolicy && d.Converted == nil:
 		return d.snippets.excuse(s, of, other)
+	case s.Name == ingress.SettingProtocol && d.Converted != nil: // a Gateway is only told whether a port has HTTP/2
+		return s.Text == string(ingress.HTTP1) || s.Text == string(ingress.GRPC)
 	case s.Name == ingress.SettingTimeouts && ours == "nginx" && theirs == ours:
 		return withNginxDefaults(of.Entry.Timeouts) == withNginxDefaults(other.Entry.Timeouts)
 	case s.Name == ingress.SettingBodyLimit && ours == "nginx" && theirs == ours:

@@ -208,7 +208,7 @@ haproxy:
     cors-enable: *off
     rate-limit-requests: [1, 2]
     cookie-persistence: [x, y, {lost: [x nocache]}]
-    server-proto: [h2, {default: [~, h1]}]
+    server-proto: [h2, h1] # h1 is the controller's default, but without it the gateway sends gRPC in HTTP/2
     timeout-server: &inactivity [0s, 1s, {one time: [2m, 120s]}, {lost: [30d]}]
     ssl-passthrough: *onlyOff
 - with: {request-redirect: x.example}
@@ -245,8 +245,10 @@ haproxy-ingress:
     backend-protocol:
     - default: [~, h1, http]
     - aliases in the controller: [h1-ssl, https]
-    - aliases in the controller: [h2, grpc]
-    - aliases in the controller: [h2-ssl, grpcs]
+    - h2
+    - h2-ssl
+    - grpc # an alias of h2 in the controller, but the gateway buffers no request for it
+    - grpcs
     secure-backends: *off
     proxy-body-size: [unlimited, 2m, {one size: [8m, 8192k]}]
     http-passthrough: *onlyOff
