@@ -203,6 +203,7 @@ func newProfile(r, other *site.Route, settings [][]ingress.Setting, known policy
 		slices.SortFunc(list, compareAspects)
 		list = append(list, aspect{ingress.SettingPolicy, order})
 		list = append(list, secondaryHeaders(all, request, response)...)
+		list = append(list, secondaryDestinations(all, e, b)...)
 		backendResponse := kept(settings[i+1], ingress.SettingResponseHeaders, b.ResponseHeaders)
 		backendRequest := kept(settings[i+1], ingress.SettingRequestHeaders, b.RequestHeaders)
 		p.backends = append(p.backends, append([]aspect{

@@ -2,6 +2,8 @@ package analysis
 
 import (
 	"cmp"
+	"fmt"
+	"path"
 	"slices"
 
 	"github.com/readdress/readdress/route/ingress"
@@ -27,6 +29,38 @@ func secondaryHeaders(settings []ingress.Setting, request, response []ingress.He
 	return list
 }
 
+// secondaryDestinations returns an aspect for each secondary backend among settings, which are those
+// of e and of its backend b.
+func secondaryDestinations(settings []ingress.Setting, e *ingress.Entry, b *ingress.Backend) (list []aspect) {
+	if hasSetting(settings, ingress.SettingMirrors) {
+		for i := range e.Mirrors {
+			list = append(list, destinationAspect(ingress.SettingMirrors, i, &e.Mirrors[i].Backend))
+		}
+	}
+	if hasSetting(settings, ingress.SettingErrorPages) {
+		for i := range e.ErrorPages {
+			list = append(list, destinationAspect(ingress.SettingErrorPages, i, &e.ErrorPages[i].Backend))
+		}
+	}
+	if hasSetting(settings, ingress.SettingFallback) {
+		list = append(list, destinationAspect(ingress.SettingFallback, 0, b.Fallback))
+	}
+	return list
+}
+
+// destinationAspect says where and how the backend with an index in a setting is reached. The text of
+// the setting has either the Service or the upstream address, and not every protocol.
+func destinationAspect(setting string, index int, b *ingress.Backend) aspect {
+	text := fmt.Sprintf("number %d at %s", index+1, b.Upstream)
+	if b.Service.Name != "" {
+		text += " for the Service " + path.Join(b.Service.Namespace, b.Service.Name)
+	}
+	if b.Protocol != "" {
+		text += " in " + string(b.Protocol)
+	}
+	return aspect{setting, text}
+}
+
 func headersText(message string, ops []ingress.HeaderOp) string {
 	return "with " + message + " headers (" + cmp.Or(headerEffect(ops), "unchanged") + ")"
 }
@@ -42,7 +76,7 @@ func replacingPage(e *ingress.Entry, request []ingress.HeaderOp) []aspect {
 			// The other fields of the page only concern requests that are forwarded.
 			alone := ingress.Entry{ErrorPages: []ingress.ErrorPage{{Backend: page.Backend, KeepStatus: page.KeepStatus}}}
 			s := alone.Settings()[0]
-			return []aspect{{s.Name, s.Text}, {s.Name, headersText("request", request)}}
+			return []aspect{{s.Name, s.Text}, {s.Name, headersText("request", request)}, destinationAspect(s.Name, 0, &page.Backend)}
 		}
 	}
 	return nil

@@ -68,3 +68,35 @@ func TestErrorPageOfAFixedResponse(t *testing.T) {
 	got := summary(analysis.Compare(siteOf(t, answering(worded, page)), siteOf(t, answering(worded, "")), nil))
 	assert.Equal(t, "proved", got, "no page replaces a response with a text")
 }
+
+func TestDestinationOfASecondaryBackend(t *testing.T) {
+	service := ingress.Service{Name: "m", Port: 80}
+	before := ingress.Backend{Service: service, Upstream: "m:80"}
+	for _, c := range []struct {
+		want string
+		with func(ingress.Backend) entry
+	}{
+		{"mirrors", func(b ingress.Backend) entry {
+			return entry{Mirrors: []ingress.Mirror{{Backend: b, Percent: 100}}}
+		}},
+		{"error pages", func(b ingress.Backend) entry {
+			return entry{ErrorPages: []ingress.ErrorPage{{Backend: b, Status: []int{503}}}}
+		}},
+		{"error pages", func(b ingress.Backend) entry {
+			pages := []ingress.ErrorPage{{Backend: b, Status: []int{503}}}
+			return entry{Response: &ingress.Response{Status: 503}, ErrorPages: pages, Backends: []ingress.Backend{}}
+		}},
+		{"fallback", func(b ingress.Backend) entry {
+			first := backend("s", 1)
+			first.Fallback = &b
+			return entry{Backends: []ingress.Backend{first}}
+		}},
+	} {
+		compare := func(after ingress.Backend) string {
+			return summary(analysis.Compare(siteOf(t, c.with(before)), siteOf(t, c.with(after)), nil))
+		}
+		assert.Equal(t, "proved", compare(before))
+		assert.Equal(t, c.want, compare(ingress.Backend{Service: service, Upstream: "n:80"}))
+		assert.Equal(t, c.want, compare(ingress.Backend{Service: service, Upstream: "m:80", Protocol: ingress.HTTP1}))
+	}
+}
