@@ -209,6 +209,8 @@ func newProfile(r, other *site.Route, settings [][]ingress.Setting, known policy
 		p.backends = append(p.backends, append([]aspect{
 			{ingress.SettingResponseHeaders, headerEffect(slices.Concat(response, backendResponse))},
 			{ingress.SettingRequestHeaders, headerEffect(slices.Concat(request, backendRequest))},
+			{ingress.SettingResponseHeaders, effectOnTemplates(backendResponse, e.ResponseTemplates)},
+			{ingress.SettingRequestHeaders, effectOnTemplates(backendRequest, e.RequestTemplates)},
 			{"upstream address", b.Upstream},
 		}, slices.Compact(list)...))
 		p.names[i], _, _ = strings.Cut(p.names[i], "#")
@@ -280,6 +282,22 @@ func headerEffect(ops []ingress.HeaderOp) string {
 		}
 	}
 	return strings.Join(slices.Sorted(maps.Values(effects)), ", ")
+}
+
+// effectOnTemplates describes what the operations of a backend do to the headers that have templates.
+// Those come between the entry's operations and the backend's, so only the backend can remove their values.
+func effectOnTemplates(ops []ingress.HeaderOp, templates []ingress.HeaderTemplate) string {
+	var later []ingress.HeaderOp
+	for _, op := range ops {
+		hasTemplate := slices.ContainsFunc(templates, func(t ingress.HeaderTemplate) bool { return strings.EqualFold(t.Name, op.Name) })
+		if hasTemplate {
+			later = append(later, op)
+		}
+	}
+	if later == nil {
+		return ""
+	}
+	return "after the templates, " + headerEffect(later)
 }
 
 // answer returns the outcome of a redirect or a fixed response.
