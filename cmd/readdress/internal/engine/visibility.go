@@ -7,6 +7,7 @@ import (
 	"math"
 	"net"
 	"net/netip"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -75,10 +76,11 @@ func NewMesh(config []byte, set *manifests.Set, plane visibility.DataPlane) (*Me
 	for _, o := range set.OfKind("", "Service") {
 		objects = append(objects, o)
 		entries = append(entries, visibility.Entry{
-			Ref:      visibility.Ref{Kind: visibility.Service, Namespace: o.Ref.Namespace, Name: o.Ref.Name},
-			Hosts:    []string{o.Ref.Name + "." + o.Ref.Namespace + ".svc.cluster.local"},
-			ExportTo: exportList(o),
-			Created:  created(set, o),
+			Ref:       visibility.Ref{Kind: visibility.Service, Namespace: o.Ref.Namespace, Name: o.Ref.Name},
+			Hosts:     []string{o.Ref.Name + "." + o.Ref.Namespace + ".svc.cluster.local"},
+			Addresses: clusterIPs(o),
+			ExportTo:  exportList(o),
+			Created:   created(set, o),
 		})
 	}
 	for _, o := range set.OfKind("networking.istio.io", "ServiceEntry") {
@@ -98,6 +100,25 @@ func NewMesh(config []byte, set *manifests.Set, plane visibility.DataPlane) (*Me
 		}
 	}
 	return m, nil
+}
+
+// clusterIPs returns the addresses of a Service. It skips what is none, such as the None of a
+// headless Service, or a placeholder.
+func clusterIPs(o *manifests.Object) (addresses []netip.Prefix) {
+	var from struct {
+		Spec struct {
+			ClusterIP  string
+			ClusterIPs []string
+		}
+	}
+	_ = o.Decode(&from) // a field of another type stays empty
+	for _, text := range append(from.Spec.ClusterIPs, from.Spec.ClusterIP) {
+		address, err := visibility.ParseAddress(text)
+		if err == nil && address.IsSingleIP() && !slices.Contains(addresses, address) {
+			addresses = append(addresses, address)
+		}
+	}
+	return addresses
 }
 
 // exportAnnotation holds the exportTo of a Service, separated by commas.
