@@ -196,6 +196,8 @@
 //   - Any other kind always counts. Examples are HelmRelease, Certificate, SealedSecret and NetworkPolicy.
 //   - An object that Kubernetes would reject counts if it changes. diff finds what lint does, and
 //     invalid names and labels, but it is no substitute for kubectl apply --dry-run=server.
+//   - A version in apiVersion counts unless clusters commonly serve it, as they do v1 and v1beta1
+//     of HTTPRoutes and Gateways.
 //   - The name of a listener, a rule, or a Service port that a route uses counts if another object
 //     has it in sectionName. That of a port also counts by the protocol that Istio takes from its
 //     beginning, as in grpc-orders.

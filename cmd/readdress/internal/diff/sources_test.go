@@ -165,3 +165,17 @@ func TestAChangeThatAnotherOrderOfAgesWouldShowIsNotProved(t *testing.T) {
 	expectProof(t, false, ingressText("a", "nginx", "/", "web", "N@server-alias: b.example")+
 		strings.Replace(ingressText("b", "nginx", "/", "other", "«¦N@server-alias: b.example»"), "h.example", "c.example", 1))
 }
+
+func TestAVersionThatAClusterMayNotServeIsNotProved(t *testing.T) {
+	const group = "gateway.networking.k8s.io/"
+	route := func(version, name string) string {
+		return objectText(group+version, "HTTPRoute", name, "spec: {rules: [{backendRefs: [{name: web, port: 80}]}]}")
+	}
+	assert.Contains(t, verdictOf(t, route("«v1¦v1alpha2»", "a")), "HTTPRoute default/a differs in apiVersion")
+	expectProof(t, false, route("«v1¦v1alpha2»", "«a¦b»"))
+	expectProof(t, true, route("«v1beta1¦v1»", "a"))
+	expectProof(t, true, route("v1alpha2", "a")+newImage)
+	expectProof(t, false, objectText(group+"«v1beta1¦v1alpha2»", "ReferenceGrant", "g", "spec: {from: [{kind: HTTPRoute, namespace: a}], to: [{kind: Service}]}"))
+	expectProof(t, false, objectText("traefik.io/«v1alpha1¦v1»", "Middleware", "m", "spec: {addPrefix: {prefix: /a}}"))
+	expectProof(t, false, objectText("example.com/«v1¦v2»", "Wiki", "w", "spec: {}"))
+}

@@ -85,12 +85,16 @@ func (o *object) isUsual(v value) bool {
 }
 
 // fieldsOf returns the fields of o that have to be the same on both sides. Unless whole is set, those
-// are only the labels that a selector may ask for, and the guards and routes in an object that is exempt.
+// are only the labels that a selector may ask for, an unusual version, and the guards and routes in an
+// object that is exempt.
 func (c *census) fieldsOf(o *object, whole bool) (fields []Field) {
 	for _, key := range slices.Sorted(maps.Keys(o.Labels)) {
 		if c.isSelected(o, key) || whole && labelCounts(o, key) {
 			fields = append(fields, Field{Of: o.source(), Name: "label " + key, key: "label " + key, value: o.Labels[key]})
 		}
+	}
+	if version := o.unusualVersion(); version != "" {
+		fields = append(fields, Field{Of: o.source(), Name: "apiVersion", key: "version", value: version})
 	}
 	if !whole && !c.isExempt(o) {
 		return fields
