@@ -117,7 +117,7 @@
 // # Diff
 //
 // Routes are compared exactly. The rules for other fields and objects are tested and not proved, so a
-// proof does not replace a review; docs/gateway/diff.md lists the known gaps.
+// proof does not replace a review.
 //
 // Policies count even if they are -handled, so a login that was deleted, changed, or moved to another
 // backend or behind a limit is a difference. Headers are compared by their effect, also on mirrors and
@@ -196,6 +196,8 @@
 //   - Any other kind always counts. Examples are HelmRelease, Certificate, SealedSecret and NetworkPolicy.
 //   - An object that Kubernetes would reject counts if it changes. diff finds what lint does, and
 //     invalid names and labels, but it is no substitute for kubectl apply --dry-run=server.
+//   - The folder of a route or an object counts, because folders may be for different clusters. That of
+//     a backend's workload does not, and all folders below a plain kustomization count as one.
 //   - A version in apiVersion counts unless clusters commonly serve it, as they do v1 and v1beta1
 //     of HTTPRoutes and Gateways.
 //   - The name of a listener, a rule, or a Service port that a route uses counts if another object

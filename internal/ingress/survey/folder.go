@@ -17,6 +17,9 @@ type Folder struct {
 	Unrendered string
 	// Manifests has the paths of the kustomizations, and of the files in which an object has a name.
 	Manifests map[string]bool
+	// Homes has the directories in which each object is defined, by its kind and name. All that is
+	// below a kustomization is deployed together, and so has the directory of the outermost one.
+	Homes map[string][]string
 
 	walk  sync.Once
 	files []string

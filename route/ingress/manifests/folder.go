@@ -124,7 +124,13 @@ func (f *folder) reportSources(files []string) (mayHaveRoutes bool, errs []error
 	if !s.Survey {
 		return mayHaveRoutes, errs
 	}
+	f.forTool.Homes = make(map[string][]string)
 	for _, file := range files {
+		home := f.homeOf(file)
+		for _, o := range s.byFile[f.show(file)] {
+			name := o.Source().Object().String()
+			f.forTool.Homes[name] = append(f.forTool.Homes[name], home)
+		}
 		if k := f.changerOf(file); k != nil {
 			for _, o := range s.byFile[f.show(file)] {
 				o.changedBy = &k.gap
@@ -209,6 +215,18 @@ func (f *folder) excuseData(file string, problems []Problem) {
 			problems[i].Severity = ingress.Note
 		}
 	}
+}
+
+// homeOf returns the directory of the outermost kustomization above a file, or else the file's own.
+func (f *folder) homeOf(file string) string {
+	home := path.Dir(file)
+	for dir := home; dir != "."; {
+		dir = path.Dir(dir)
+		if f.kustomizations[dir] != nil {
+			home = dir
+		}
+	}
+	return home
 }
 
 // shellWord returns a name as it has to be written in a command.

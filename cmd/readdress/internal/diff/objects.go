@@ -47,5 +47,9 @@ func (p Parts) CompareObjects(a, b *engine.Config) {
 	d.Gaps = append(d.Gaps, compareMerged(survey.Of(a.Set), survey.Of(b.Set))...)
 	if d.Converted == nil {
 		d.Gaps = append(d.Gaps, compareValuesFiles(a.Set, b.Set)...)
+		if move := others.FirstMove(); move != "" {
+			const reason = ", which may be for another cluster: compare each folder on its own or, if all are for one cluster, each side as one file"
+			d.Gaps = append(d.Gaps, Gap{Reason: move + reason})
+		}
 	}
 }

@@ -179,3 +179,23 @@ func TestAVersionThatAClusterMayNotServeIsNotProved(t *testing.T) {
 	expectProof(t, false, objectText("traefik.io/«v1alpha1¦v1»", "Middleware", "m", "spec: {addPrefix: {prefix: /a}}"))
 	expectProof(t, false, objectText("example.com/«v1¦v2»", "Wiki", "w", "spec: {}"))
 }
+
+func TestAMoveToAnotherFolderIsNotProved(t *testing.T) {
+	shop := func(name string) string { return ingressText(name, "nginx", "/shop", "web", "") }
+	moving := func(from, to, before, after string) tree {
+		stays := func(name string) string { return workload(name, "image: a") } // so that no file is empty
+		return tree{from: stays("one") + "«" + before + "¦»", to: stays("two") + "«¦" + after + "»"}
+	}
+	between := moving("eu/a.yaml", "us/a.yaml", shop("a"), shop("a"))
+	assert.Contains(t, verdictOfTree(t, between), `Ingress default/a moves from the folder "eu" to "us"`)
+	assert.Contains(t, verdictOfTree(t, moving("eu/a.yaml", "us/a.yaml", shop("a"), shop("b"))), `the route h.example/shop Prefix moves from the folder "eu" to "us"`)
+
+	pods := workload("web", "image: a")
+	for name, files := range map[string]tree{
+		"within a folder":        moving("eu/a.yaml", "eu/b.yaml", shop("a"), shop("a")),
+		"within a kustomization": between.with("kustomization.yaml", "resources: [site.yaml, eu/a.yaml, us/a.yaml]"),
+		"a backend's workload":   moving("eu/a.yaml", "us/a.yaml", pods, pods),
+	} {
+		assert.Equal(t, "proved", verdictOfTree(t, files), name)
+	}
+}
