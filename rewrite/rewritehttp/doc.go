@@ -9,12 +9,14 @@
 // paths. If the application is another server, [NewProxy] forwards to it, and the manual helps you
 // [choose a handler] for that. [GuardExcept] and [Guard] put a login in front of a part of it.
 //
-// The other functions are the parts for a proxy or a framework of your own.
+// To rewrite a URL in your own code, take it from [URL], and call [rewrite.Input.Clean] and
+// [rewrite.Program.Apply]. Most programs need nothing else from this package.
 //
-// [Middleware] runs a fixed program. A gateway that chooses the program by
-// route calls Route of package routehttp. With a router of its own, it takes the
-// steps itself: [URL], [rewrite.Input.Clean], its lookup, [rewrite.Program.Apply],
-// and [WithInverse] or [With]. [Transport] runs per-backend rules on each attempt.
+// # Parts for a proxy or a framework of your own
+//
+// [Middleware] runs one hook, so that your code can stand between two. A gateway that chooses the program by
+// route calls Route of package routehttp. With a router of its own, it passes on the result of Apply with
+// [WithInverse] or [With]. [Transport] runs per-backend rules on each attempt.
 //
 // [SetUpstream] and [NewProxyTransport] take a request to its backend, and
 // [ModifyResponse] maps Location and Set-Cookie back. Alternatively,

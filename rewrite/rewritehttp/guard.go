@@ -29,9 +29,8 @@ import (
 // Dots and "$" at the end of a prefix are ignored, unless its last segment has nothing else. So /admin.v1.
 // guards /admin.v1.Users/Delete, and /metrics$ is the same as /metrics.
 //
-// Write the prefixes as they arrive at the guard. In case you do not, each is also compared with the path that an
-// outer [Mount] or [Handler] has got, and is guarded below the prefix of a Mount that is next, or directly inside that.
-// But Guard cannot see a Mount behind rules or a router, and there "/admin" would guard nothing in the example.
+// Each prefix is also compared with the path that an outer [Mount] or [Handler] has got, and is guarded below the
+// prefix of a Mount that is next, or directly inside that. Guard cannot see a Mount behind rules or a router.
 //
 // In WebDAV, a request for one path can reach others. So Guard checks every request with a Destination header,
 // and every request for a folder above a prefix unless its method is GET, HEAD, POST, PUT, PATCH or OPTIONS.
@@ -39,16 +38,18 @@ import (
 // Prefer [GuardExcept], because Guard cannot know a page's other names, such as /index.php/admin. For
 // that reason, guard a folder and not a file such as /admin/index.html, which is also served as /admin/.
 //
-// A guard goes on every route to its backend: around a [Mount], behind other rules, and before a pick among
-// backends. It lists the paths that arrive at it. Run those rules in a [Middleware], because a Mount or
-// [Handler] around the guard would map the login's redirect and cookie. A Middleware runs one hook, ignores
-// [Public], and leaves the address to return to in RequestURI. Its rules are mapped back only by a [NewProxy],
-// with no Mount or Handler in between, so let them remove the prefix too. Set the Host in a second
-// Middleware, behind the guard, because a check may build the address to return to from it.
+// A guard goes around the whole handler of every route to its backend, and lists the paths as the client sends them.
+// The check itself must exempt no path, extension or method. The manual has [more advice], and a whole login.
 //
-// The path of a proxy's target is added behind the guard, and Forward rules run there too. A path without
-// its first slash, as http.StripPrefix can leave it, is always checked. The check itself must exempt no path,
-// extension or method. The manual has [more advice], and a whole login.
+// The exception is a rule that can turn an open path into a protected one. Run it in front of the guard, and list
+// the paths that it produces. Use a [Middleware] for that, because a [Handler] would map the login's own redirect:
+//
+//	rewritehttp.Middleware(program, rewrite.AfterLocation, nil, rewritehttp.Guard(proxy, requireLogin, "/admin"))
+//
+// A [NewProxy] maps such rules back if no Mount or Handler stands between the two, so let them remove any prefix too.
+// Set the Host behind the guard, because a check may build the address to return to from it. Forward rules and the
+// path of a proxy's target always come behind the guard. A path without its first slash, as http.StripPrefix can
+// leave it, is always checked.
 //
 // A request that skips the check loses SCRIPT_NAME, X-Script-Name, X-Original-URL and X-Rewrite-URL in every
 // spelling, because some backends would serve another path for those. That happens in a copy of the request.

@@ -31,6 +31,8 @@ import (
 // values and parsed forms stay with the copy, which in turn gets only those request trailers that
 // the client has announced.
 //
+// Code between two hooks should only read the URL, because a change of its own would not be mapped back.
+//
 // The response is not changed. To map its redirects and cookies back as well, use [Handler] or [Mount].
 //
 // The copy costs one allocation. Any single action adds at most one for its result,

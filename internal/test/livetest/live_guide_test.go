@@ -53,15 +53,14 @@ func TestLinkedProxyOfTheReadme(t *testing.T) {
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "main.go"), []byte(source), 0o600))
 	proxy := startMain(t, addr, dir)
 
-	row := regexp.MustCompile("`'localhost:8080(.+)'` \\| The (?:backend gets `|proxy answers )([^`.]+)")
-	rows := row.FindAllStringSubmatch(opening, -1)
+	rows := regexp.MustCompile(`GET (\S+)\n +(?:200 the backend got (\S+)|(400))`).FindAllStringSubmatch(opening, -1)
 	require.Len(t, rows, 3)
 	for _, cells := range rows {
-		target, result := cells[1], cells[2]
+		target, result := cells[1], cells[2]+cells[3]
 		assert.Equal(t, result, strings.TrimPrefix(proxy.answer("shop.example", target), "http://shop.example"), target)
 	}
 	assert.Equal(t, "http://shop.example/other", proxy.answer("shop.example", "/other"))
-	for _, path := range []string{"/../admin", "/..%2Fadmin", "/..;/admin"} { // the README names these at its top
+	for _, path := range []string{"/../admin", "/..%2Fadmin", "/..;/admin"} {
 		assert.Equal(t, "400", proxy.answer("shop.example", "/api"+path), path)
 	}
 }
@@ -77,7 +76,7 @@ func TestLinkedProxyOfTheReadmeMapsARedirectBack(t *testing.T) {
 
 	source := strings.NewReplacer("localhost:8080", addr, "127.0.0.1:9001", backendAddr).Replace(firstBlock(t, opening, "go"))
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "main.go"), []byte(source), 0o600))
-	row := regexp.MustCompile("`'localhost:8080(.+)'` .*`Location: (.+)`").FindStringSubmatch(opening)
+	row := regexp.MustCompile(`GET (\S+)\n.*Location: (.+)`).FindStringSubmatch(opening)
 	require.NotNil(t, row)
 	res, _ := startMain(t, addr, dir).get("shop.example", row[1], nil)
 	assert.Equal(t, row[2], res.Header.Get("Location"))

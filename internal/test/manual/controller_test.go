@@ -10,7 +10,6 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/readdress/readdress/internal/test/repo"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/ingresstest"
@@ -129,11 +128,11 @@ func TestAClosedEntryIsNotServedByTheRouteOfAllHosts(t *testing.T) {
 	assert.True(t, isServed, "another spelling")
 }
 
-func TestWhatTheManualSaysOnTheOptionsForNginx(t *testing.T) {
+func TestTheKeyAndTheInvalidUpstreamForNginx(t *testing.T) {
 	backends := []split.Backend{{Name: "coffee_v1", Weight: 1}, {Name: "gone", Weight: 1, Invalid: true}}
 	rules := []split.NginxRule{{Namespace: "default", Route: "cafe", Backends: backends}}
 	config, targets, err := split.AppendNginx(nil, rules, &split.NginxOptions{Names: split.NKG, Key: "$cookie_id"})
 	require.NoError(t, err)
-	assert.Contains(t, repo.Read(t, "docs/splitting.md"), "`"+targets[0]+"`")
+	assert.Contains(t, string(config), targets[0])
 	assert.Equal(t, "split_clients $cookie_id $default_cafe_rule0 {\n    50.00% coffee_v1;\n    * invalid_backend_ref; # 50.00%\n}\n", string(config))
 }

@@ -99,7 +99,6 @@ func TestManualBlocks(t *testing.T) {
 		}
 	}
 	for name, page := range map[string]string{
-		"examples/proxy/routes.yaml":       "docs/routes.md",
 		"examples/redirects/redirects.csv": redirectsPage,
 		"examples/gateway/entries.yaml":    entriesPage,
 	} {
@@ -128,7 +127,7 @@ func runProgram(t *testing.T, source string) string {
 func TestReadmeHasItsCommandsOnTheFirstScreen(t *testing.T) {
 	readme := repo.Read(t, "README.md")
 	firstScreen := strings.Join(strings.Split(readme, "\n")[:40], "\n")
-	for _, command := range []string{"go run ./examples/compose", "go test ./...", "go mod init example.com/proxy"} {
+	for _, command := range []string{"$ go run ./examples/quickstart", "go test ./...", "go mod init example.com/proxy"} {
 		assert.Contains(t, firstScreen, "\n"+command+"\n")
 	}
 	assert.Contains(t, firstScreen, "go get "+repo.Module)

@@ -1,6 +1,6 @@
 package manual_test
 
-// The recipe of the manual for code between two hooks.
+// Code between two hooks, as the comment of package rewritehttp describes it.
 
 import (
 	"net/http"

@@ -75,9 +75,10 @@ func TestManualServesItsFileOfRedirects(t *testing.T) {
 }
 
 func TestManualTranslatesRedirects(t *testing.T) {
+	const page = "docs/translating-redirects.md"
 	lastCells := regexp.MustCompile("(?m)\\| `([^`]+)` \\| `([^`]+)`(?: with `([^`]+)`)? \\| `([^`]+)` \\|$")
-	rows := lastCells.FindAllStringSubmatch(repo.Read(t, redirectsPage), -1)
-	require.Len(t, rows, strings.Count(repo.Read(t, redirectsPage), "` |\n"), "rows that end in an answer")
+	rows := lastCells.FindAllStringSubmatch(repo.Read(t, page), -1)
+	require.Len(t, rows, strings.Count(repo.Read(t, page), "` |\n"), "rows that end in an answer")
 	require.NotEmpty(t, rows)
 	for _, row := range rows {
 		rule := strings.ReplaceAll(row[1], `\|`, "|") // a table needs that escape
