@@ -141,7 +141,8 @@ func (l *loader) handledIn(set *manifests.Set) (policies []string) {
 	for _, p := range set.Problems {
 		kind, name := p.Source.Kind, p.Source.Name
 		isNamed := func(given string) bool { return given == kind || given == name || given == kind+"/"+name }
-		if p.Code == manifests.CodeGuard && slices.ContainsFunc(l.handled, isNamed) {
+		mayGuard := p.Code == manifests.CodeGuard || kind == "IngressRoute"
+		if mayGuard && slices.ContainsFunc(l.handled, isNamed) {
 			policies = append(policies, kind+"/"+name)
 		}
 	}

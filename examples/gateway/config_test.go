@@ -302,6 +302,18 @@ func TestAManifestWithAnUnreadPolicyIsUnfitUnlessThatIsHandled(t *testing.T) {
 	}
 }
 
+func TestAGuardingIngressRouteCanBeListedAsHandled(t *testing.T) {
+	const text = `{apiVersion: networking.k8s.io/v1, kind: Ingress, metadata: {name: a}, spec: {defaultBackend: {service: {name: app, port: {number: 80}}}}}
+---
+{apiVersion: traefik.io/v1alpha1, kind: IngressRoute, metadata: {name: staff}, spec: {routes: [{middlewares: [{name: login}], services: [{name: app}]}]}}`
+	for handled, isUnfit := range map[string]bool{"IngressRoute/staff": false, "other": true} {
+		c, err := (&loader{handled: []string{handled}}).load("m.yaml", []byte("---\n"+text))
+		if err != nil || c.unfit != isUnfit {
+			t.Errorf("with -handled %s: %v, %+v", handled, err, c)
+		}
+	}
+}
+
 func TestHandledOpensNoGuardOfAnIngress(t *testing.T) {
 	const login = "metadata: {annotations: {nginx.ingress.kubernetes.io/auth-url: 'http://login/'}}\n"
 	c, err := (&loader{handled: []string{"auth-url"}}).load("m.yaml", []byte(routes("h /")+login))

@@ -7,6 +7,7 @@ import (
 	"bytes"
 	"cmp"
 	"errors"
+	"iter"
 	"regexp"
 	"slices"
 	"strings"
@@ -35,7 +36,7 @@ func (inspector) LostGuards(s *Set, ofTranslation []ingress.Problem, handled []s
 			lost = append(lost, &ingress.LostGuardError{File: p.Position.File, Line: p.Position.Line, Column: p.Position.Column, Cause: p.Problem})
 		}
 	}
-	for _, p := range s.losingGuards {
+	for _, p := range slices.Concat(s.losingGuards, s.bypassedIngressRoutes()) {
 		if p.Code != CodeGuard || !isHandled(p.Source, handled) {
 			add(p)
 		}
@@ -92,6 +93,60 @@ func (o *Object) hasStrayGuard(p ingress.Problem) bool {
 	route := o.root().Get("spec", "routes").Item(p.Source.Rule)
 	isSet := func(field string) bool { return route.Get(field) != nil }
 	return p.Code == contour.CodeRoute && !isSet("conditions") && slices.ContainsFunc(guardFields, isSet)
+}
+
+// bypassedIngressRoutes returns a problem for each route of an IngressRoute that may guard a Service of other routes.
+func (s *Set) bypassedIngressRoutes() []Problem {
+	var found Set // s must not change once it has been read
+	served := sync.OnceValue(s.servedServices)
+	for _, o := range s.unreadRoutes {
+		isServed := func(service *document.Node) bool { return served()[o.refTo("Service", service)] }
+		for route := range o.root().Get("spec", "routes").Items() {
+			sharesService := slices.ContainsFunc(slices.Collect(route.Get("services").Items()), isServed)
+			if sharesService && s.hasGuardAmong(o, route.Get("middlewares").Items(), make(map[*Object]bool)) {
+				found.report(ingress.Warning, CodeGuard, o, route.Get("middlewares"), "this IngressRoute is not read, but may guard a Service that "+
+					"other routes serve: write it as an Ingress, or enforce its guard in the proxy and list IngressRoute/%.128s as handled", o.Ref.Name)
+			}
+		}
+	}
+	return found.Problems
+}
+
+// servedServices returns the backends of the Ingresses, HTTPRoutes and HTTPProxies.
+func (s *Set) servedServices() map[ingress.ObjectRef]bool {
+	served := make(map[ingress.ObjectRef]bool)
+	for _, o := range s.objects {
+		o.eachField(func(_, name string, value *document.Node) {
+			namesBackends := name == "service" || name == "serviceName" || name == "services" || name == "backendRefs"
+			if namesBackends && slices.Contains(routeKinds, o.Ref.Kind) {
+				for _, service := range slices.AppendSeq([]*document.Node{value}, value.Items()) {
+					served[o.refTo("Service", service)] = true
+				}
+			}
+		})
+	}
+	return served
+}
+
+// hasGuardAmong reports whether refs, in o, lead to a Middleware that is missing, or has a guard or a plugin.
+func (s *Set) hasGuardAmong(o *Object, refs iter.Seq[*document.Node], seen map[*Object]bool) bool {
+	return slices.ContainsFunc(slices.Collect(refs), func(ref *document.Node) bool {
+		m := s.Find(o.refTo("Middleware", ref))
+		if id, isQualified := strings.CutSuffix(ref.Get("name").Text(), "@kubernetescrd"); isQualified {
+			m = s.Find(s.traefikIDs[id])
+		}
+		if m == nil || seen[m] {
+			return m == nil
+		}
+		seen[m] = true // a chain may lead back to itself
+		spec := m.root().Get("spec")
+		return m.mentionsGuard() || spec.Get("plugin") != nil || s.hasGuardAmong(m, spec.Get("chain", "middlewares").Items(), seen)
+	})
+}
+
+// refTo returns the object that n, a name or a reference in o, stands for.
+func (o *Object) refTo(kind string, n *document.Node) ingress.ObjectRef {
+	return ingress.ObjectRef{Kind: kind, Namespace: cmp.Or(n.Get("namespace").Text(), o.Ref.Namespace), Name: cmp.Or(n.Get("name").Text(), n.Text())}
 }
 
 // noteLostGuards adds to s.losingGuards those problems of o, from the given index on, that may have lost a guard.

@@ -52,6 +52,7 @@ type Set struct {
 	salvaged     map[ingress.Source]*Object    // which Locate may not find by identity
 	dropped      []ingress.Entry
 	losingGuards []Problem // those of Problems that may have lost a guard
+	unreadRoutes []*Object // the IngressRoutes, including rejected ones and duplicates
 	generated    int       // number of names generated
 }
 
@@ -70,6 +71,9 @@ func (s *Set) add(o *Object) {
 	}
 	if strings.EqualFold(o.Ref.Kind, "ConfigMap") && o.Ref.Group == "" {
 		s.configMaps = append(s.configMaps, o)
+	}
+	if o.Ref.Kind == "IngressRoute" {
+		s.unreadRoutes = append(s.unreadRoutes, o)
 	}
 	if s.byRef == nil {
 		s.byRef = make(map[ingress.ObjectRef]*Object)

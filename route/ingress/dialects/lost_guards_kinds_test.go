@@ -1,0 +1,58 @@
+package dialects_test
+
+// This file tests the refusal of files whose guard stands where nothing applies it.
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+
+	"github.com/readdress/readdress/route/ingress/dialects"
+)
+
+func middlewareText(name, spec string) string {
+	return fmt.Sprintf("\n---\n{apiVersion: traefik.io/v1alpha1, kind: Middleware, metadata: {name: %s}, spec: {%s}}", name, spec)
+}
+
+func ingressRouteText(routes string) string {
+	return "\n---\n{apiVersion: traefik.io/v1alpha1, kind: IngressRoute, metadata: {name: staff}, spec: {routes: [" + routes + "]}}" +
+		middlewareText("login", "basicAuth: {secret: users}") +
+		middlewareText("sso", "plugin: {oidc: {}}") +
+		middlewareText("strip", "stripPrefix: {prefixes: [/a]}") +
+		middlewareText("secured", "chain: {middlewares: [{name: strip}, {name: login}]}") +
+		middlewareText("loop", "chain: {middlewares: [{name: strip}, {name: loop}]}")
+}
+
+func TestAnIngressRouteThatGuardsAServedServiceGetsItsFilesRefused(t *testing.T) {
+	route := func(middleware, service string) string {
+		return fmt.Sprintf("{middlewares: [{name: %s}], services: [{name: %s}]}", middleware, service)
+	}
+	const oldIngress = "{apiVersion: extensions/v1beta1, kind: Ingress, metadata: {name: a}, spec: {backend: {serviceName: app, servicePort: 80}}}"
+	for routes, isRefused := range map[string]bool{
+		route("login", "app"):                       true,
+		route("sso", "app"):                         true,
+		route("secured", "app"):                     true,
+		route("missing", "app"):                     true,
+		route("strip@file", "app"):                  true,
+		route("strip, namespace: other", "app"):     true,
+		route("default-login@kubernetescrd", "app"): true,
+		route("default-strip@kubernetescrd", "app"): false,
+		route("strip", "app"):                       false,
+		route("loop", "app"):                        false,
+		route("login", "app, namespace: other"):     false,
+
+		route("login", "api@internal, kind: TraefikService"):   false,
+		route("login", "other") + ", " + route("strip", "app"): false,
+	} {
+		for _, open := range []string{openIngress, oldIngress, openRoute, proxyText("routes: [{services: [{name: app, port: 80}]}]")} {
+			s, _ := loadText(t, strings.Replace(open, "CLASS", "traefik", 1)+ingressRouteText(routes), nil)
+			assert.Equal(t, isRefused, s.Err() != nil, "%s\n%s", routes, open)
+		}
+	}
+	for _, handled := range []string{"IngressRoute", "staff", "IngressRoute/staff"} {
+		s, _ := loadText(t, openRoute+ingressRouteText(route("login", "app")), &dialects.Options{Handled: []string{handled}})
+		assert.Equal(t, "app", outcomeOf(t, s, "http://shop.example/"), handled)
+	}
+}
