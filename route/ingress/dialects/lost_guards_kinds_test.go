@@ -56,3 +56,32 @@ func TestAnIngressRouteThatGuardsAServedServiceGetsItsFilesRefused(t *testing.T)
 		assert.Equal(t, "app", outcomeOf(t, s, "http://shop.example/"), handled)
 	}
 }
+
+func TestAGuardThatADashHasMadeARuleGetsItsFilesRefused(t *testing.T) {
+	const admin = "{matches: [{path: {value: /admin}}], backendRefs: [{name: app, port: 80}]}"
+	ref := func(group, kind, name string) string {
+		return fmt.Sprintf("{type: ExtensionRef, extensionRef: {group: %s, kind: %s, name: %s}}", group, kind, name)
+	}
+	login := ref("traefik.io", "Middleware", "login")
+	middlewares := middlewareText("login", "basicAuth: {secret: users}") + middlewareText("https", "redirectScheme: {scheme: https}")
+	for filters, isRefused := range map[string]bool{
+		login:                                    true,
+		ref("traefik.io", "Middleware", "other"): true,
+		ref("example.com", "Login", "a"):         true,
+		"{type: ExternalAuth, externalAuth: {}}": true,
+
+		ref("traefik.io", "Middleware", "https"):                              false,
+		ref("gateway.envoyproxy.io", "HTTPRouteFilter", "not-found"):          false,
+		login + ", {type: RequestRedirect, requestRedirect: {scheme: https}}": false,
+	} {
+		stray := "{filters: [" + filters + "]}"
+		for _, rules := range [][]string{{admin, stray}, {stray, admin}} {
+			s, _ := loadText(t, routeWithRules("", rules...)+middlewares, nil)
+			assert.Equal(t, isRefused, s.Err() != nil, rules)
+		}
+		for _, rules := range [][]string{{stray}, {admin, "{matches: [{path: {value: /}}], filters: [" + filters + "]}"}} {
+			s, _ := loadText(t, routeWithRules("", rules...)+middlewares, nil)
+			assert.NoError(t, s.Err(), rules)
+		}
+	}
+}

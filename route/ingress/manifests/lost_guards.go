@@ -36,7 +36,7 @@ func (inspector) LostGuards(s *Set, ofTranslation []ingress.Problem, handled []s
 			lost = append(lost, &ingress.LostGuardError{File: p.Position.File, Line: p.Position.Line, Column: p.Position.Column, Cause: p.Problem})
 		}
 	}
-	for _, p := range slices.Concat(s.losingGuards, s.bypassedIngressRoutes()) {
+	for _, p := range slices.Concat(s.losingGuards, s.bypassedIngressRoutes(), s.strayFilters()) {
 		if p.Code != CodeGuard || !isHandled(p.Source, handled) {
 			add(p)
 		}
@@ -93,6 +93,40 @@ func (o *Object) hasStrayGuard(p ingress.Problem) bool {
 	route := o.root().Get("spec", "routes").Item(p.Source.Rule)
 	isSet := func(field string) bool { return route.Get(field) != nil }
 	return p.Code == contour.CodeRoute && !isSet("conditions") && slices.ContainsFunc(guardFields, isSet)
+}
+
+// strayFilters returns a problem for each guard of an HTTPRoute that a dash has made a rule of its own. That
+// takes another rule that forwards, which the guard was meant for.
+func (s *Set) strayFilters() []Problem {
+	var found Set // s must not change once it has been read
+	forwards := func(r gateway.Rule) bool { return len(r.BackendRefs) > 0 }
+	for _, o := range s.objects {
+		route, _ := o.value.(*gateway.HTTPRoute)
+		for i := 0; route != nil && i < len(route.Rules); i++ {
+			isBare := len(route.Rules[i].Matches) == 0 && !forwards(route.Rules[i])
+			if isBare && slices.ContainsFunc(route.Rules, forwards) && s.onlyGuards(o, i) {
+				found.report(ingress.Warning, CodeField, o, o.root().Get("spec", "rules").Item(i), "this rule has neither matches nor backendRefs, so "+
+					"its filters guard no other rule: remove the dash that parts them from their rule, or write matches if it is meant to answer itself")
+			}
+		}
+	}
+	return found.Problems
+}
+
+// onlyGuards reports whether one of the filters of a rule of o may guard, and none answers the request.
+func (s *Set) onlyGuards(o *Object, rule int) (guards bool) {
+	for filter := range o.root().Get("spec", "rules").Item(rule).Get("filters").Items() {
+		ref := filter.Get("extensionRef")
+		switch kind := cmp.Or(ref.Get("kind"), filter.Get("type")).Text(); {
+		case kind == "RequestRedirect", kind == "DirectResponse", kind == "HTTPRouteFilter":
+			return false
+		case kind == "Middleware":
+			guards = guards || s.hasGuardAmong(o, slices.Values([]*document.Node{ref}), make(map[*Object]bool))
+		case kind == "ExternalAuth", ref != nil:
+			guards = true
+		}
+	}
+	return guards
 }
 
 // bypassedIngressRoutes returns a problem for each route of an IngressRoute that may guard a Service of other routes.
