@@ -233,3 +233,28 @@ func TestAnEscapedSlashDoesNotLeadToThePathThatAnotherHostGuards(t *testing.T) {
 		{host: staff, path: "/pub/{a}/k", path_type: Template, upstream: "x:1", policies: [` + onlyOffice + `]}]`
 	assert.Equal(t, []int{200, 400, 200}, serveFile(t, entries).statuses("/pub/x", "/pub/x%2Fk", "/pub/team%2Fapp"))
 }
+
+func TestAnotherLetterCaseBehindTheBeginningOfAPattern(t *testing.T) {
+	const entries = `[{upstream: "x:1"}, {path: /Health, upstream: "x:1"}, {path: %q, path_type: %s, upstream: "x:1", policies: [%s]}]`
+	for _, c := range []struct{ path, kind, disguised, open string }{
+		{"/users/{id}/edit", "Template", "/users/7/EDIT /USERS/7/Edit /users/7/%45dit //users/7/EDIT /users/A%2Fb/EDIT", "/users/EDIT /users/7/EDITS /users/7/EDIT/x"},
+		{"/users/{id}/resetKey/", "Template", "/users/7/resetkey/x /Users/7/RESETKEY/", "/users/7/reset"},
+		{"/jobs/{name}:cancel", "Template", "/jobs/7:CANCEL /jobs/7%3ACANCEL", "/jobs/CANCEL"},
+		{"/(admin|metrics|health)", "RegexFirst", "/METRICS /Admin/x /METRICSx /HEALTH", "/Cart/A.PNG /x/METRICS"},
+		{"/[A-Z]{2}/(get|set)Keys?$", "RegexFirst", "/DE/GETKEYS /DE/setkeys", "/DE/Keys"},
+		{`/.*\.php$`, "RegexFirst", "/a/B.PHP", "/PHP/a.png"},
+	} {
+		guarded := serveFile(t, fmt.Sprintf(entries, c.path, c.kind, onlyOffice))
+		for target := range strings.FieldsSeq(c.disguised) {
+			assert.Equal(t, []int{400}, guarded.statuses(target), target)
+			assert.Equal(t, []int{200, 429}, serveFile(t, fmt.Sprintf(entries, c.path, c.kind, perHour(1))).statuses(target, target), target)
+		}
+		for target := range strings.FieldsSeq(c.open + " /Health") {
+			assert.Equal(t, []int{200}, guarded.statuses(target), target)
+		}
+	}
+	r := serveFile(t, fmt.Sprintf(entries, "/users/{id}/edit", "Template", onlyOffice))
+	assert.Equal(t, 200, r.get(insider, "/users/Ann/edit").Code, "a value may have capitals")
+	r = serveFile(t, `[{upstream: "y:1"}, {path: "/(admin|metrics)", path_type: RegexFirst, upstream: "x:1", policies: [`+onlyOffice+`]}]`)
+	assert.Equal(t, []int{200}, r.statuses("/METRICS"), "the guarded backend never sees it")
+}

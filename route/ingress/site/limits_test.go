@@ -76,7 +76,9 @@ func BenchmarkDecideBesideALimit(b *testing.B) {
 
 func TestCapitalsBesideAGuardDoNotAllocate(t *testing.T) {
 	refusal := &ingress.Response{Status: 403}
-	s, _ := site.New([]ingress.Entry{{Backends: to("app")}, {Pattern: path("/admin"), Response: refusal}, {Pattern: path("/Staff"), Response: refusal}}, nil)
+	s, _ := site.New([]ingress.Entry{{Backends: to("app")}, {Pattern: path("/admin"), Response: refusal}, {Pattern: path("/Staff"), Response: refusal},
+		{Pattern: route.Pattern{Path: "/{user}/Edit", Type: route.Template}, Response: refusal},
+		{Pattern: route.Pattern{Path: "/(debug|metrics)", Type: route.RegexFirst}, Response: refusal}}, nil)
 	w, r := new(worker), request(t, "http://h/Cart/A.PNG", nil)
 	assert.Zero(t, testing.AllocsPerRun(100, func() { w.handle(s, r) }))
 }

@@ -6,12 +6,19 @@ package site
 import (
 	"cmp"
 	"maps"
+	"math"
+	"regexp"
 	"slices"
 	"strings"
+	"sync"
 
+	"github.com/readdress/readdress/internal/escape"
+	"github.com/readdress/readdress/internal/pathtemplate"
+	"github.com/readdress/readdress/internal/regex"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/overlap"
 	"github.com/readdress/readdress/route/ingress/internal/spelling"
 )
 
@@ -23,6 +30,8 @@ type spellings struct {
 	namesGET   bool                                // one of them is only for some methods, and GET is among those
 	mixed      spelling.MixedSegments              // of their templates
 	beginnings spelling.Beginnings[ingress.Target] // of their paths
+	worded     map[ingress.Target]*wordedPaths     // by owner, as the beginnings are
+	owners     *sync.Map                           // caches those of each *Route, if there are worded paths
 }
 
 func (p *spellings) addRoute(r *Route) {
@@ -35,6 +44,7 @@ func (p *spellings) addRoute(r *Route) {
 	}
 	for _, owner := range owners {
 		p.beginnings.Add(r.path.Literal(), owner)
+		p.addWorded(owner, r)
 	}
 	if r.Entry.Pattern.Type == route.Template {
 		p.mixed = p.mixed.Add(r.Entry.Pattern.Path)
@@ -48,6 +58,11 @@ func (p *spellings) addAll(other *spellings) {
 	p.counts, p.namesGET = p.counts || other.counts, p.namesGET || other.namesGET
 	p.addReserved(other.reserved)
 	p.beginnings.AddAll(&other.beginnings)
+	for owner, paths := range other.worded {
+		for _, r := range paths.routes {
+			p.addWorded(owner, r.Value)
+		}
+	}
 	if p.mixed == nil && other.mixed != nil {
 		p.mixed = spelling.MixedSegments{}
 	}
@@ -118,19 +133,32 @@ func (r withMethod) Method() string { return r.method }
 
 func (p *spellings) appendReadings(list []reading, u *rewrite.URL, chosen *Route) []reading {
 	usual, rare := spelling.Readings(u.Path, p.reserved), spelling.RareReadings(u.Path)
-	own := chosen.path.Literal()
-	owners := func() []ingress.Target {
-		return append(chosen.exposedTargets(), ingress.Target{Namespace: chosen.Entry.Source.Namespace})
-	}
 	for _, path := range slices.Concat(usual, rare) {
-		rare = p.beginnings.AppendReadings(rare, path, own, owners)
+		rare = p.appendCases(rare, path, chosen)
 	}
-	rare = p.beginnings.AppendReadings(rare, u.Path, own, owners)
+	rare = p.appendCases(rare, u.Path, chosen)
 	list = p.appendVariants(list, u, usual, false)
 	if rare != nil {
 		list = p.appendVariants(list, u, rare, true)
 	}
 	return list
+}
+
+// appendCases adds path in the letter case of the routes that have an owner in common with the chosen one.
+func (p *spellings) appendCases(list []string, path string, chosen *Route) []string {
+	owners := func() []ingress.Target {
+		return append(chosen.exposedTargets(), ingress.Target{Namespace: chosen.Entry.Source.Namespace})
+	}
+	if p.worded != nil {
+		cached, isCached := p.owners.Load(chosen)
+		if !isCached {
+			cached, _ = p.owners.LoadOrStore(chosen, owners())
+		}
+		for _, owner := range cached.([]ingress.Target) {
+			list = p.worded[owner].appendCases(list, path, chosen)
+		}
+	}
+	return p.beginnings.AppendReadings(list, path, chosen.path.Literal(), owners)
 }
 
 // appendVariants adds some readings of the path of u, and those that the routes' own spellings make of them.
@@ -214,4 +242,83 @@ func (s *Site) match(read reading, r *Request) (best *Route, err error) {
 		return nil, nil
 	}
 	return best, nil
+}
+
+// wordedPaths are the templates and expressions with words behind their literal beginning, as in /users/{id}/edit.
+type wordedPaths struct {
+	routes      []route.Route[*Route] // which match in any letter case
+	hasCapitals bool
+	table       func() (*route.Table[*Route], error) // is built on first use
+}
+
+// patternToken matches a word, or syntax whose letters are none: an escape, a class, flags or a parameter.
+var patternToken = regexp.MustCompile(`[A-Za-z]+|%[[:xdigit:]]{2}|\\.|\[.*?\]|\(\?[^:>)]*|\{.*?\}`)
+
+var pathToken = regexp.MustCompile(`[A-Za-z]+|%[[:xdigit:]]{2}`)
+
+// wordsOf returns the runs of letters that a pattern spells out, the shortest first.
+func wordsOf(pattern string) []string {
+	isSyntax := func(token string) bool { return strings.ContainsAny(token[:1], `%\[({`) }
+	words := slices.DeleteFunc(patternToken.FindAllString(pattern, -1), isSyntax)
+	return slices.SortedStableFunc(slices.Values(words), func(a, b string) int { return len(a) - len(b) })
+}
+
+func (p *spellings) addWorded(owner ingress.Target, r *Route) {
+	expr := r.Entry.Pattern.Path
+	if overlap.IsLiteral(&r.Entry.Pattern) || strings.HasPrefix(expr, "/(?i)") || slices.Equal(wordsOf(expr), wordsOf(r.path.Literal())) {
+		return
+	}
+	letters := strings.Join(wordsOf(expr), "")
+	if r.Entry.Pattern.Type == route.Template {
+		segments, _ := pathtemplate.Parse(expr) // no request reaches an invalid one
+		expr, _ = pathtemplate.Expression(segments, regex.QuotePath)
+	}
+	if p.worded == nil {
+		p.worded, p.owners = make(map[ingress.Target]*wordedPaths), new(sync.Map)
+	}
+	w := cmp.Or(p.worded[owner], new(wordedPaths))
+	w.routes = append(w.routes, route.Route[*Route]{Pattern: route.Pattern{Path: regex.Fold(expr), Type: route.RegexFirst}, Value: r})
+	w.hasCapitals = w.hasCapitals || letters != strings.ToLower(letters)
+	// The routes have passed the limits of their Site, which may be above the defaults.
+	unlimited := &route.Options{Regexp: rewrite.RegexpLimits{PatternBytes: math.MaxInt32, Instructions: math.MaxInt32}}
+	w.table = sync.OnceValues(func() (*route.Table[*Route], error) { return route.NewTable(w.routes, unlimited) })
+	p.worded[owner] = w
+}
+
+// appendCases adds path in the letter case of a route that it matches in any case, and allocates only if there is
+// one. A word stays as it is if the chosen route spells it so. w may be nil.
+func (w *wordedPaths) appendCases(list []string, path string, chosen *Route) []string {
+	if w == nil || !w.hasCapitals && !strings.ContainsAny(path, "%ABCDEFGHIJKLMNOPQRSTUVWXYZ") {
+		return list
+	}
+	table, _ := w.table() // it omits duplicates
+	g, _, err := table.Route(&rewrite.URL{Path: path}, nil, nil, nil)
+	if err == route.ErrNoRoute { // after any other error, the path may match
+		return list
+	}
+	words, kept := wordsOf(cmp.Or(g, chosen).Entry.Pattern.Path), wordsOf(chosen.Entry.Pattern.Path)
+	path = string(escape.AppendNormal(nil, path, true))
+	// The other letters may be a value that needs its capitals, or a word that the route writes in pieces.
+	for _, others := range []func(string) string{strings.Clone, strings.ToLower} {
+		read := pathToken.ReplaceAllStringFunc(path, func(token string) string {
+			if token[0] == '%' || slices.Contains(kept, token) {
+				return token
+			}
+			return respell(others(token), words)
+		})
+		if read != path {
+			list = append(list, read)
+		}
+	}
+	return list
+}
+
+// respell returns text with each of the words that it contains in the case of that word. Later words win.
+func respell(text string, words []string) string {
+	for _, word := range words {
+		if i := strings.Index(strings.ToLower(text), strings.ToLower(word)); i >= 0 {
+			text = text[:i] + word + text[i+len(word):]
+		}
+	}
+	return text
 }
