@@ -258,3 +258,19 @@ func TestAnotherLetterCaseBehindTheBeginningOfAPattern(t *testing.T) {
 	r = serveFile(t, `[{upstream: "y:1"}, {path: "/(admin|metrics)", path_type: RegexFirst, upstream: "x:1", policies: [`+onlyOffice+`]}]`)
 	assert.Equal(t, []int{200}, r.statuses("/METRICS"), "the guarded backend never sees it")
 }
+
+func TestAnotherSpellingBehindAStrippedPrefix(t *testing.T) {
+	const entries = `[{upstream: "x:1"}, {path: /user/login, upstream: "x:1", policies: [%s]},
+		{path: "/app/{page}", path_type: Template, strip_prefix: /app, upstream: "x:1"},
+		{path: "/blog/{page}", path_type: Template, strip_prefix: /blog, upstream: "y:1"},
+		{path: /public, strip_prefix: /public, upstream: "x:1"}]`
+	for _, target := range []string{"/app/user%2Flogin", "/app/user%5Clogin", "/app/USER%2Flogin"} {
+		assert.Equal(t, []int{400}, serveFile(t, fmt.Sprintf(entries, onlyOffice)).statuses(target), target)
+		assert.Equal(t, []int{200, 429}, serveFile(t, fmt.Sprintf(entries, perHour(1))).statuses(target, "/user/login"), target)
+	}
+	for _, target := range []string{"/app/user", "/app/team%2Fapp", "/blog/user%2Flogin", "/public/user/login/a%2Fb"} {
+		for _, policy := range []string{onlyOffice, perHour(1)} {
+			assert.Equal(t, []int{200, 200}, serveFile(t, fmt.Sprintf(entries, policy)).statuses(target, target), target)
+		}
+	}
+}

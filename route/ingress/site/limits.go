@@ -55,7 +55,7 @@ func appliedLimits(r *Route) (limits []appliedLimit) {
 // findOtherLimits sets what OtherLimits returns.
 func (s *Site) findOtherLimits(d *Decision, r *Request) error {
 	var limited []*Route
-	for _, read := range s.limited.readings(d, r) {
+	for _, read := range s.allReadings(s.limited, d, r) {
 		g, err := s.matchBehindRedirect(read, r)
 		if err != nil {
 			return err

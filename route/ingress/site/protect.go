@@ -206,7 +206,7 @@ func (s *Site) winsByUnservedHost(g, r *Route) bool {
 // a reading is /admin, and g is the guarded route. An empty case accepts the reading.
 func (s *Site) checkReadings(d *Decision, r *Request) error {
 	chosen := d.Route
-	for _, read := range s.protected.readings(d, r) {
+	for _, read := range s.allReadings(&s.protected.spellings, d, r) {
 		g, err := s.match(read, r)
 		switch {
 		case err != nil:

@@ -6,13 +6,11 @@ package site
 import (
 	"cmp"
 	"maps"
-	"math"
 	"regexp"
 	"slices"
 	"strings"
 	"sync"
 
-	"github.com/readdress/readdress/internal/escape"
 	"github.com/readdress/readdress/internal/pathtemplate"
 	"github.com/readdress/readdress/internal/regex"
 	"github.com/readdress/readdress/rewrite"
@@ -110,6 +108,25 @@ func (p *spellings) readings(d *Decision, r *Request) []reading {
 	}
 	if capitals == "HEAD" && p.namesGET && len(d.Route.Entry.When.Methods) == 0 {
 		list = appendWithMethod(list, d, "GET", true)
+	}
+	return list
+}
+
+// allReadings adds to the readings of an unusual request those of the path that its backends get, such as /user/login
+// for /app/user%2Flogin without /app. A route that this path plainly matches is left out: it is published on purpose.
+func (s *Site) allReadings(p *spellings, d *Decision, r *Request) []reading {
+	list := p.readings(d, r)
+	if list == nil || !d.Route.rewritesPath() {
+		return list
+	}
+	sent := d.located
+	for _, sent.Path = range d.Route.sentPaths(d.located) {
+		published, _ := s.matchBehindRedirect(reading{url: sent}, r)
+		list = append(list, slices.DeleteFunc(p.appendReadings(nil, &sent, d.Route), func(read reading) bool {
+			g, err := s.matchBehindRedirect(read, r)
+			isOfBackend := g != nil && !g.rewritesPath() && (g.sharesPortWith(d.Route) || d.Route.Entry.Exposes(g.Entry))
+			return err == nil && (!isOfBackend || g == published)
+		})...)
 	}
 	return list
 }
@@ -258,8 +275,7 @@ var pathToken = regexp.MustCompile(`[A-Za-z]+|%[[:xdigit:]]{2}`)
 
 // wordsOf returns the runs of letters that a pattern spells out, the shortest first.
 func wordsOf(pattern string) []string {
-	isSyntax := func(token string) bool { return strings.ContainsAny(token[:1], `%\[({`) }
-	words := slices.DeleteFunc(patternToken.FindAllString(pattern, -1), isSyntax)
+	words := slices.DeleteFunc(patternToken.FindAllString(pattern, -1), func(t string) bool { return strings.ContainsAny(t[:1], `%\[({`) })
 	return slices.SortedStableFunc(slices.Values(words), func(a, b string) int { return len(a) - len(b) })
 }
 
@@ -268,7 +284,6 @@ func (p *spellings) addWorded(owner ingress.Target, r *Route) {
 	if overlap.IsLiteral(&r.Entry.Pattern) || strings.HasPrefix(expr, "/(?i)") || slices.Equal(wordsOf(expr), wordsOf(r.path.Literal())) {
 		return
 	}
-	letters := strings.Join(wordsOf(expr), "")
 	if r.Entry.Pattern.Type == route.Template {
 		segments, _ := pathtemplate.Parse(expr) // no request reaches an invalid one
 		expr, _ = pathtemplate.Expression(segments, regex.QuotePath)
@@ -278,9 +293,9 @@ func (p *spellings) addWorded(owner ingress.Target, r *Route) {
 	}
 	w := cmp.Or(p.worded[owner], new(wordedPaths))
 	w.routes = append(w.routes, route.Route[*Route]{Pattern: route.Pattern{Path: regex.Fold(expr), Type: route.RegexFirst}, Value: r})
-	w.hasCapitals = w.hasCapitals || letters != strings.ToLower(letters)
+	w.hasCapitals = w.hasCapitals || slices.ContainsFunc(wordsOf(r.Entry.Pattern.Path), func(word string) bool { return word != strings.ToLower(word) })
 	// The routes have passed the limits of their Site, which may be above the defaults.
-	unlimited := &route.Options{Regexp: rewrite.RegexpLimits{PatternBytes: math.MaxInt32, Instructions: math.MaxInt32}}
+	unlimited := &route.Options{Regexp: rewrite.RegexpLimits{PatternBytes: 1 << 30, Instructions: 1 << 30}}
 	w.table = sync.OnceValues(func() (*route.Table[*Route], error) { return route.NewTable(w.routes, unlimited) })
 	p.worded[owner] = w
 }
@@ -297,7 +312,7 @@ func (w *wordedPaths) appendCases(list []string, path string, chosen *Route) []s
 		return list
 	}
 	words, kept := wordsOf(cmp.Or(g, chosen).Entry.Pattern.Path), wordsOf(chosen.Entry.Pattern.Path)
-	path = string(escape.AppendNormal(nil, path, true))
+	path = spelling.Normal(path)
 	// The other letters may be a value that needs its capitals, or a word that the route writes in pieces.
 	for _, others := range []func(string) string{strings.Clone, strings.ToLower} {
 		read := pathToken.ReplaceAllStringFunc(path, func(token string) string {

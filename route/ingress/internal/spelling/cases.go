@@ -82,7 +82,7 @@ func (b *Beginnings[Owner]) AppendReadings(list []string, path, own string, owne
 			continue
 		}
 		if !escape.IsCanonical(path) {
-			path = string(escape.AppendNormal(nil, path, true))
+			path = Normal(path)
 		}
 		written := path[:min(n, len(path))]
 		if written == known.only || strings.HasPrefix(own, written) {
@@ -98,3 +98,6 @@ func (b *Beginnings[Owner]) AppendReadings(list []string, path, own string, owne
 	}
 	return list
 }
+
+// Normal returns path in its canonical form, in which no letter is escaped.
+func Normal(path string) string { return string(escape.AppendNormal(nil, path, true)) }

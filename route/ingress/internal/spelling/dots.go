@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/escape"
 	"github.com/readdress/readdress/internal/pathtemplate"
 )
 
@@ -54,7 +53,7 @@ func (set MixedSegments) WithoutDotValues(p string) string {
 	}
 	normal := p
 	if strings.Contains(p, "%") {
-		normal = string(escape.AppendNormal(nil, p, true))
+		normal = Normal(p)
 	}
 	var segments []string // nil until one has changed
 	i := 0
