@@ -85,3 +85,27 @@ func TestAGuardThatADashHasMadeARuleGetsItsFilesRefused(t *testing.T) {
 		}
 	}
 }
+
+func TestAMisspelledNameOfAConfigMapWithAGuardGetsItsFilesRefused(t *testing.T) {
+	configMap := func(name, key string) string {
+		return fmt.Sprintf("---\n{apiVersion: v1, kind: ConfigMap, metadata: {name: %s}, data: {%s: 10.0.0.0/8}}\n", name, key)
+	}
+	const guard = "whitelist-source-range"
+	misspelled := configMap("ingress-nginx-controler", guard)
+	for text, isRefused := range map[string]bool{
+		misspelled: true,
+		configMap("edge-ingress-ngnix-controller", guard): true,
+		configMap("nginx-configurations", guard):          true,
+
+		configMap("ingress-nginx-controler", "proxy-real-ip-cidr"): false,
+		configMap("shop-settings", guard):                          false,
+		configMap("ingress-nginx-controller", guard) + misspelled:  false,
+	} {
+		s, _ := besideAnOpenHost(t, text, nil)
+		assert.Equal(t, isRefused, s.Err() != nil, text)
+	}
+	for _, selected := range []string{"ingress-nginx-controler", ""} {
+		s, _ := besideAnOpenHost(t, misspelled, &dialects.Options{ConfigMapNames: map[string]string{"nginx": selected}})
+		assert.NoError(t, s.Err(), selected)
+	}
+}

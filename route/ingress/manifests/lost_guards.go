@@ -15,7 +15,9 @@ import (
 
 	"github.com/readdress/readdress/internal/cause"
 	"github.com/readdress/readdress/internal/document"
+	"github.com/readdress/readdress/internal/ingress/controllers"
 	"github.com/readdress/readdress/internal/inspect"
+	"github.com/readdress/readdress/internal/names"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/contour"
 	"github.com/readdress/readdress/route/ingress/gateway"
@@ -50,7 +52,8 @@ func (inspector) LostGuards(s *Set, ofTranslation []ingress.Problem, handled []s
 		if _, isKnown := mentionsGuard[o]; !isKnown && missesRequests(p) {
 			mentionsGuard[o] = o.mentionsGuard()
 		}
-		if mayHideAnyGuard(p) || missesRequests(p) && mentionsGuard[o] || o.hasStrayGuard(p) {
+		isMisplaced := o.hasStrayGuard(p) || p.Code == CodeGuard && s.isMisnamed(o)
+		if mayHideAnyGuard(p) || missesRequests(p) && mentionsGuard[o] || isMisplaced {
 			locate := s.Locate
 			if errors.Is(p.Err, cause.ErrUnknownKey) {
 				locate = s.LocateKey
@@ -93,6 +96,18 @@ func (o *Object) hasStrayGuard(p ingress.Problem) bool {
 	route := o.root().Get("spec", "routes").Item(p.Source.Rule)
 	isSet := func(field string) bool { return route.Get(field) != nil }
 	return p.Code == contour.CodeRoute && !isSet("conditions") && slices.ContainsFunc(guardFields, isSet)
+}
+
+// isMisnamed reports whether the name of a ConfigMap ends, but for one typing slip, in the usual name of a
+// controller's that the Set lacks. What comes before that may be the name of a release.
+func (s *Set) isMisnamed(o *Object) bool {
+	return slices.ContainsFunc(controllers.All, func(c controllers.Controller) bool {
+		usual, isSlip := strings.Fields(strings.ReplaceAll(strings.Join(c.ConfigMaps, " "), "*", "")), false
+		for i := range o.Ref.Name {
+			isSlip = isSlip || names.Mistyped(o.Ref.Name[i:], usual) != ""
+		}
+		return isSlip && dialectOfName(o.Ref.Name) == "" && !slices.ContainsFunc(s.configMaps, func(m *Object) bool { return m.configures(nil) == c.Dialect })
+	})
 }
 
 // strayFilters returns a problem for each guard of an HTTPRoute that a dash has made a rule of its own. That
