@@ -9,6 +9,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
+	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/dialects"
 )
 
@@ -107,5 +108,20 @@ func TestAMisspelledNameOfAConfigMapWithAGuardGetsItsFilesRefused(t *testing.T) 
 	for _, selected := range []string{"ingress-nginx-controler", ""} {
 		s, _ := besideAnOpenHost(t, misspelled, &dialects.Options{ConfigMapNames: map[string]string{"nginx": selected}})
 		assert.NoError(t, s.Err(), selected)
+	}
+}
+
+func TestAnEmptyGuardClosesAPathOnlyWhereIngressNginxDeniesIt(t *testing.T) {
+	for annotations, want := range map[string]string{
+		"@allowlist-source-range: ''":                                      "500",
+		"@allowlist-source-range: '', @whitelist-source-range: 10.0.0.0/8": "web",
+		"@allowlist-source-range: '0.0.0.0/0,::/0'":                        "web",
+		"@whitelist-source-range: ''":                                      "web",
+		"@auth-url: ''":                                                    "web",
+	} {
+		for _, opts := range []*dialects.Options{{Enforce: admitAll}, {Enforce: admitAll, DropIn: true, Mode: ingress.Compat}} {
+			s, _ := loadText(t, ingressText("web", "nginx", "/", "web", annotations), opts)
+			assert.Equal(t, want, outcomeOf(t, s, "http://shop.example/"), annotations)
+		}
 	}
 }

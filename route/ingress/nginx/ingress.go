@@ -31,6 +31,11 @@ func (r *rewriter) read(in *ingress.Ingress, e env, config *dialect.Config, out 
 	if !canary.Bool() {
 		o.Inherit()
 	}
+	// The controller denies every request for an empty list under this name. It ignores an empty one under the old name.
+	list, hasList := in.Annotations[prefix+"allowlist-source-range"]
+	if isEmpty := strings.TrimSpace(list+in.Annotations[prefix+"whitelist-source-range"]) == ""; hasList && isEmpty && !o.Handles("allowlist-source-range") {
+		o.Fail(class.Guard, CodeAccess, rewrite.Origin{Key: prefix + "allowlist-source-range"}, "an empty list admits nobody: write the ranges of the clients, or 0.0.0.0/0,::/0 for everyone")
+	}
 	o.scopeGuards()
 	o.arrangePolicies(in.Annotations)
 	if canary.Bool() {
