@@ -93,8 +93,7 @@
 //
 // With ssl-passthrough, the proxy does not see the requests of a host, so it can enforce
 // only source ranges, which it applies to each connection. If such a host has any other
-// guard, TLS ends at the proxy instead, and an error says so. Only the guards of ingress-nginx
-// count for that, so passthrough overrides the routes and guards that other dialects have on the host.
+// guard, TLS ends at the proxy instead, and an error says so.
 //
 // Traefik's default ipStrategy and Contour's source Peer mean the address of the
 // connection. Here they too mean the nearest address that is not a trusted proxy.
