@@ -41,6 +41,8 @@ type List struct {
 	headers    []string // the names that any rule tests, in order
 	readsQuery bool     // some rule has a Query
 
+	tooLarge *rewrite.RuleError // why punctuation matches only its own spelling, or nil
+
 	maxPassedOver int // lower for the requests that Lint makes up
 }
 
@@ -64,9 +66,28 @@ type rule struct {
 // The error is a [rewrite.RuleErrors] with every fault. The Index of each is that of the rule, and
 // its Param is the key of the field, such as "to", "unless[1]" or "headers[Accept]".
 func Compile(rules []Rule, opts *rewrite.Options) (*List, error) {
+	l, faults := compile(rules, opts, bothSpellings)
+	if len(faults) == 0 {
+		return l, nil
+	}
+	tooLarge := faults[0] // if the second attempt succeeds, only the second spellings can have caused it
+	l, faults = compile(rules, opts, ownSpelling)
+	if len(faults) > 0 {
+		return nil, faults
+	}
+	l.tooLarge = tooLarge
+	return l, nil
+}
+
+// spellings says whether the punctuation in the expression for a path also matches its escape.
+type spellings bool
+
+const bothSpellings, ownSpelling spellings = true, false
+
+func compile(rules []Rule, opts *rewrite.Options, s spellings) (*List, rewrite.RuleErrors) {
 	limits, faults := inrewrite.Limits(opts)
 	pricer := regex.Pricer{Limits: limits.Regexp, Cache: regex.NewCacheOfLong()}
-	c := compiler{pricer: pricer, faults: faults, known: map[expressionKey]*expression{}}
+	c := compiler{pricer: pricer, spellings: s, faults: faults, known: map[expressionKey]*expression{}}
 	l := &List{
 		rules:         make([]rule, 0, min(len(rules), maxExpressions)),
 		hosts:         hostIndex{fixed: map[string][]*group{}},
@@ -89,10 +110,7 @@ func Compile(rules []Rule, opts *rewrite.Options) (*List, error) {
 	if len(c.faults) == 0 {
 		c.build(l)
 	}
-	if len(c.faults) > 0 {
-		return nil, c.faults
-	}
-	return l, nil
+	return l, c.faults
 }
 
 // A compiler collects the faults and the size of a list.
@@ -102,6 +120,7 @@ type compiler struct {
 	faults rewrite.RuleErrors
 	known  map[expressionKey]*expression // many hosts have the same
 
+	spellings         spellings
 	expressions, size int
 }
 
@@ -215,7 +234,7 @@ func (c *compiler) parseExpression(field, text string, of *subject) (*expression
 	key := expressionKey{text, of.isVerbatim}
 	e := c.known[key]
 	if e == nil {
-		e, err = newExpression(parsed, &c.pricer, of)
+		e, err = newExpression(parsed, &c.pricer, of, c.spellings)
 		if err != nil {
 			c.fail(field, -1, err)
 			return nil, nil

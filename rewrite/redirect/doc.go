@@ -18,11 +18,13 @@
 //
 // Each field of a Rule has the [limits of an argument] of a rewrite rule. In [rewrite.Options], Regexp
 // limits each expression, MaxRegexps what one request may spend on all of them, and MaxLength the
-// Location. There are three further limits:
+// Location. There are four further limits:
 //
 //   - A List can have 250,000 expressions and 32 MiB, which counts their compiled form too. Unlike in
 //     package rewrite, that also holds for fixed addresses, so about 110,000 rules with a Path such as
 //     ^/old/red-blue-shoe-7$ and a To of that length fit. Put more of those into a route.Table.
+//   - Each punctuation mark such as "(" in a Path takes one or two kilobytes for its second spelling. If those
+//     would exceed a limit, the whole list matches punctuation only as it is written, and [List.Lint] says so.
 //   - A request is refused if it matches the Path of more than 16,384 rules whose other
 //     conditions then fail, so that no rule is ever skipped.
 //   - Hosts with the same number of labels can have at most 64 different arrangements of their

@@ -58,12 +58,19 @@ var (
 // anyOpening rules nothing out. The openings of an expression would be compared with decoded text.
 var anyOpening = &regex.Openings{List: []regex.Opening{{}}}
 
-func newExpression(parsed *regex.Expr, pricer *regex.Pricer, of *subject) (*expression, error) {
+func newExpression(parsed *regex.Expr, pricer *regex.Pricer, of *subject, s spellings) (*expression, error) {
 	if of.isVerbatim {
 		price, err := pricer.Price(parsed, 0)
 		return &expression{Priced: automata.Priced{Openings: anyOpening, Price: price}, source: parsed.String(), mayCut: parsed.NamesPartOfEscape()}, err
 	}
-	escaped, price, err := priceForPaths(parsed, pricer)
+	spelled, err := parsed, error(nil)
+	if s == bothSpellings {
+		spelled, err = parsed.InBothSpellings()
+	}
+	if err != nil {
+		return nil, err
+	}
+	escaped, price, err := pricer.PriceEscaped(spelled)
 	if err != nil {
 		return nil, err
 	}
@@ -73,20 +80,6 @@ func newExpression(parsed *regex.Expr, pricer *regex.Pricer, of *subject) (*expr
 		source: matched.String(),
 		mayCut: parsed.NamesPartOfEscape(),
 	}, nil
-}
-
-// priceForPaths returns e as it is matched against paths, in which its punctuation may be escaped too. If that
-// would make it too large, it matches only its own spelling, so that its list still loads.
-func priceForPaths(e *regex.Expr, pricer *regex.Pricer) (*regex.Expr, regex.Price, error) {
-	wider, err := e.InBothSpellings()
-	if err != nil || wider == e {
-		return pricer.PriceEscaped(e)
-	}
-	escaped, price, err := pricer.PriceEscaped(wider)
-	if err != nil {
-		return pricer.PriceEscaped(e)
-	}
-	return escaped, price, nil
 }
 
 // compile builds e, unless a filter or another rule has done so.

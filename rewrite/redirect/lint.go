@@ -53,11 +53,20 @@ func (l *List) Lint() rewrite.RuleErrors {
 	exprs := new(regex.Cache)
 	found := slices.Concat(
 		inrewrite.LintPatterns(inspect.Patterns{List: l.patterns(exprs), Cache: exprs}),
-		l.findMistakenConditions(exprs), l.findMissingPaths(exprs), l.findKeptQueries(exprs), l.findLoops(exprs),
+		l.findMistakenConditions(exprs), l.findMissingPaths(exprs), l.findKeptQueries(exprs), l.findLoops(exprs), l.findMissedSpellings(),
 	)
 	found = append(found, l.findLeftovers(found)...)
 	slices.SortStableFunc(found, func(a, b *rewrite.RuleError) int { return a.Index - b.Index })
 	return found
+}
+
+// findMissedSpellings says that the list was too large for the escapes of its punctuation.
+func (l *List) findMissedSpellings() rewrite.RuleErrors {
+	if l.tooLarge == nil {
+		return nil
+	}
+	err := fmt.Errorf(`punctuation such as "(" matches no escape such as %%28 in this list, which would otherwise be too large: %w`, l.tooLarge.Err)
+	return rewrite.RuleErrors{{Index: l.tooLarge.Index, Param: l.tooLarge.Param, Offset: -1, Err: err}}
 }
 
 // findMissingPaths reports the rules that seem to have lost their Path or its end, and so send many pages to one.

@@ -1,6 +1,7 @@
 package redirect_test
 
 import (
+	"fmt"
 	"net/url"
 	"regexp"
 	"strings"
@@ -9,6 +10,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/readdress/readdress/internal/test/optin"
 	"github.com/readdress/readdress/internal/test/texts"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/redirect"
@@ -51,7 +53,25 @@ func TestARuleThatCorrectsASpellingRedirectsOnce(t *testing.T) {
 	}
 }
 
+func assertOwnSpellingWithAFinding(t *testing.T, path string, rules []redirect.Rule) {
+	list, err := redirect.Compile(rules, nil)
+	require.NoError(t, err)
+	answer, err := list.Find(rewrite.URL{Path: path})
+	require.NoError(t, err)
+	assert.Equal(t, 410, answer.Status)
+	assert.ErrorContains(t, list.Lint(), "matches no escape")
+}
+
 func TestAnExpressionWithoutRoomForBothSpellingsStillLoads(t *testing.T) {
 	path := "/" + strings.Repeat("a,", 900)
-	assert.Equal(t, 410, answerOf(t, path, redirect.Rule{Path: "^" + path + "$", Status: 410}).Status)
+	assertOwnSpellingWithAFinding(t, path, []redirect.Rule{{Path: "^" + path + "$", Status: 410}})
+}
+
+func TestHeavyListWithoutRoomForBothSpellingsStillLoads(t *testing.T) {
+	optin.Heavy.Require(t)
+	rules, marks := make([]redirect.Rule, 5000), strings.Repeat(",", 200)
+	for i := range rules {
+		rules[i] = redirect.Rule{Path: fmt.Sprint("^/", i, marks, "$"), Status: 410}
+	}
+	assertOwnSpellingWithAFinding(t, "/7"+marks, rules)
 }
