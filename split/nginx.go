@@ -76,7 +76,7 @@ const (
 // The errors are [*WeightError], [ErrNginxName] and [ErrNginxCollision], and
 // leave dst unchanged. Backend names and options may contain letters, digits
 // and _ . : / @ -, and the key may also contain $. nginx ends the name of a variable
-// at a hyphen, so a key such as $http_x-user-id is refused.
+// at a hyphen or a dot, so keys such as $http_x-user-id and $cookie_connect.sid are refused.
 //
 // If you set a key such as $cookie_id, all blocks with that key divide the users in the same way, so
 // their canaries share their users. To avoid that, write each rule with a call of its own, and put
@@ -102,9 +102,9 @@ func AppendNginx(dst []byte, rules []NginxRule, opts *NginxOptions) (config []by
 	if !isNginxWord(o.Invalid, "") {
 		return dst, nil, fmt.Errorf("%w: invalid target %q: %s", ErrNginxName, o.Invalid, upstreamAdvice)
 	}
-	if cutsNameAtHyphen(o.Key) {
-		return dst, nil, fmt.Errorf(`%w: key %q: a variable's name ends at a hyphen, so write the header X-User as $http_x_user, `+
-			"and put any other text before the variable", ErrNginxName, o.Key)
+	if cutsName(o.Key) {
+		return dst, nil, fmt.Errorf(`%w: key %q: a variable's name ends at a hyphen or a dot, so write the header X-User as $http_x_user, `+
+			"take such a cookie from $http_cookie with a map, and put any other text before the variable", ErrNginxName, o.Key)
 	}
 	if !isNginxWord(o.Key, "$") || !validVariableRefs(o.Key) {
 		return dst, nil, fmt.Errorf("%w: key %q: %s", ErrNginxName, o.Key, keyAdvice)
@@ -162,13 +162,13 @@ func isNginxWord(s, extra string) bool {
 	return s != ""
 }
 
-// cutsNameAtHyphen reports whether key has a variable such as $http_x-user. nginx reads that as the header X
+// cutsName reports whether key has a variable such as $http_x-user. nginx reads that as the header X
 // and the text "-user", which is the same for all clients.
-func cutsNameAtHyphen(key string) bool {
+func cutsName(key string) bool {
 	for _, variable := range strings.Split(key, "$")[1:] {
-		kind, _, _ := strings.Cut(variable, "_")
+		kind, _, _ := strings.Cut(strings.ToLower(variable), "_")
 		isNamedByUser := kind == "http" || kind == "cookie" || kind == "arg"
-		if isNamedByUser && strings.Contains(strings.TrimSuffix(variable, "-"), "-") {
+		if isNamedByUser && strings.ContainsAny(strings.TrimRight(variable, "-."), "-.") {
 			return true
 		}
 	}
