@@ -37,13 +37,13 @@ type Options struct {
 // such as /admin/* and /users/:id, are reported in a [route.RouteErrors], by their indexes in routes. The handler
 // then answers every request with 500, because the missing route might have a login. For rarer mistakes, such as
 // a [route.Regex] that always loses to a route for /, build a table of the routes, and call [route.Table.Lint]
-// and [route.Table.Shadows].
+// and [route.Table.Shadows]. Segments such as <id> and [id] are literal text.
 //
 // The handler is safe for concurrent use. Later changes to opts or routes do not affect it.
 //
 // # Choosing a route
 //
-// As in an [http.ServeMux], a route for /admin/ with a login can stand beside an open one for /:
+// Routes are chosen as in an [http.ServeMux]:
 //
 //   - If no route of the request's host matches, wildcard hosts are tried, and then the routes without a host.
 //   - A path that has "//" after cleaning is redirected to the one with single slashes. /admin is redirected
@@ -94,8 +94,8 @@ type Options struct {
 // caller's request. [RouteWithPattern] describes the values. If a route has several methods, Pattern
 // names that of the request.
 //
-// As with nested ServeMuxes, replacing a value of an outer router does not change it outside a mount. New
-// names are written to a map that all shallow copies of the request share, so put an [http.TimeoutHandler]
+// Replacing a value of an outer router does not change it outside a mount, unless it is empty. Other
+// values are written to a map that all shallow copies of the request share, so put an [http.TimeoutHandler]
 // around the outermost router or the innermost handler, and not between two routers.
 //
 // The request is copied only if cleaning changes its URL. When the route's handler returns or panics,

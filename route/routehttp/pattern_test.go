@@ -181,11 +181,11 @@ func TestPatternsOfOtherRoutersAreRefusedUnlessTheyAreEscaped(t *testing.T) {
 		return w.Code
 	}
 	escape := strings.NewReplacer("*", "%2A", ":", "%3A")
-	for _, path := range []string{"/admin/*", "/admin/**", "/a/*/b", "/files/*rest", "/users/:id", "/users/:id/edit"} {
+	for _, path := range []string{"/admin/*", "/admin/**", "/a/*/b", "/files/*rest", "/users/:id", "/users/:id/edit", "/u/:user-id", "/u/:id.json", "/img/*.png", "/a*"} {
 		assert.Equal(t, http.StatusInternalServerError, status(path, path), path)
 		assert.Equal(t, http.StatusFound, status(escape.Replace(path), path), path)
 	}
-	for _, path := range []string{"/wiki/Talk:A", "/jobs:cancel", "/img/*.png", "/a*", "/:", "/:8080"} {
+	for _, path := range []string{"/wiki/Talk:A", "/jobs:cancel", "/a*b", "/:", "/:8080"} {
 		assert.Equal(t, http.StatusFound, status(path, path), path)
 	}
 }

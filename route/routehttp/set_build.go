@@ -127,8 +127,8 @@ func nilHandlers(given []route.Route[http.Handler]) (faults route.RouteErrors) {
 	return faults
 }
 
-// foreignSegment matches the wildcard and the parameter of other routers, as in /admin/* and /users/:id.
-var foreignSegment = regexp.MustCompile(`/(?:\*\*?|[*:][A-Za-z_]\w*)(?:/|$)`)
+// foreignSegment matches the wildcard and the parameter of other routers, as in /admin/*, /admin* and /users/:id.
+var foreignSegment = regexp.MustCompile(`/\*|/:[A-Za-z_]|/[^/{}]*\*$`)
 
 // foreignPatterns reports the routes that would match none of the paths that their author meant. Their requests
 // would go to a wider route, which may lack their login.
