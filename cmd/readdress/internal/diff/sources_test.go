@@ -190,6 +190,12 @@ func TestAMoveToAnotherFolderIsNotProved(t *testing.T) {
 	assert.Contains(t, verdictOfTree(t, between), `Ingress default/a moves from the folder "eu" to "us"`)
 	assert.Contains(t, verdictOfTree(t, moving("eu/a.yaml", "us/a.yaml", shop("a"), shop("b"))), `the route h.example/shop Prefix moves from the folder "eu" to "us"`)
 
+	swapped := func(name, before, after string) string {
+		return objectText("gateway.networking.k8s.io/v1", "HTTPRoute", name, "spec: {hostnames: [h.example], parentRefs: [{name: g}], rules: "+
+			"[{matches: [{headers: [{name: X-A, value: «"+before+"¦"+after+"»}]}], backendRefs: [{name: web, port: 80}]}]}")
+	}
+	assert.Contains(t, verdictOfTree(t, tree{"eu/a.yaml": swapped("a", "one", "two"), "us/b.yaml": swapped("b", "two", "one")}), "moves from the folder")
+
 	pods := workload("web", "image: a")
 	for name, files := range map[string]tree{
 		"within a folder":        moving("eu/a.yaml", "eu/b.yaml", shop("a"), shop("a")),

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/readdress/readdress/internal/ingress/survey"
+	"github.com/readdress/readdress/route/ingress"
 )
 
 // FirstMove describes an object or a route that both sides have, but in different folders. It returns ""
@@ -39,12 +40,25 @@ func (c *census) folders() map[string][]string {
 		}
 	}
 	for _, s := range c.config.Sites {
-		name := "the route " + s.Entry.Pattern.String()
-		found[name] = append(found[name], folder.Homes[s.Entry.Source.Object().String()]...)
+		homes := folder.Homes[s.Entry.Source.Object().String()]
+		path := "the route " + s.Entry.Pattern.String()
+		// Two routes with one path can change places, which leaves that path in the same folders.
+		for _, name := range []string{path, path + " to " + backendsOf(s.Entry), path + " with the conditions " + s.Entry.When.Key()} {
+			found[name] = append(found[name], homes...)
+		}
 	}
 	for name, list := range found {
 		slices.Sort(list)
 		found[name] = slices.Compact(list)
 	}
 	return found
+}
+
+func backendsOf(e *ingress.Entry) string {
+	var upstreams []string
+	for _, b := range e.Backends {
+		upstreams = append(upstreams, b.Upstream)
+	}
+	slices.Sort(upstreams)
+	return strings.Join(upstreams, ", ")
 }
