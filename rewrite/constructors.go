@@ -194,8 +194,9 @@ func AddQuery(name, value string) Action { return newAction(OpAddQuery, name, va
 // SetQuery deletes every parameter of that name and appends name=value.
 //
 // It does not keep a client from choosing the value. For the name user_id, some backends also read
-// USER_ID, user.id, user_id[], page=2;user_id=9 or a form body. Send a trusted or secret value
-// [in a header] instead.
+// USER_ID, user.id, user_id[], page=2;user_id=9 or a form body. PHP and Express ignore the pair after
+// 1,000 others, and nginx and Flask show it to the client in their redirects. Send a trusted or secret
+// value [in a header] instead.
 //
 // [in a header]: https://github.com/readdress/readdress/blob/main/SECURITY.md#what-the-caller-must-do
 func SetQuery(name, value string) Action { return newAction(OpSetQuery, name, value) }

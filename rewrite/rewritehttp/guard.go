@@ -29,8 +29,8 @@ import (
 // Dots and "$" at the end of a prefix are ignored, unless its last segment has nothing else. So /admin.v1.
 // guards /admin.v1.Users/Delete, and /metrics$ is the same as /metrics.
 //
-// Each prefix is also compared with the path that an outer [Mount] or [Handler] has got, and is guarded below the
-// prefix of a Mount that is next, or directly inside that. Guard cannot see a Mount behind rules or a router.
+// Write the prefixes with that of any [Mount], as in the example. Guard makes up for a slip there if the Mount
+// is around it, or is next itself, but it cannot see one behind a router.
 //
 // In WebDAV, a request for one path can reach others. So Guard checks every request with a Destination header,
 // and every request for a folder above a prefix unless its method is GET, HEAD, POST, PUT, PATCH or OPTIONS.
@@ -41,15 +41,18 @@ import (
 // A guard goes around the whole handler of every route to its backend, and lists the paths as the client sends them.
 // The check itself must exempt no path, extension or method. The manual has [more advice], and a whole login.
 //
-// The exception is a rule that can turn an open path into a protected one. Run it in front of the guard, and list
-// the paths that it produces. Use a [Middleware] for that, because a [Handler] would map the login's own redirect:
+// The exception is rules that give a protected page a second name which the list leaves open. With Guard, any rule
+// for the path can do that: behind a [Handler] that removes /api, both /api/admin and /admin lead to the same page.
+// Run such rules in front of the guard, and list the paths that they produce. Use one [Middleware] for each hook,
+// because a Handler would map the login's own redirect:
 //
 //	rewritehttp.Middleware(program, rewrite.AfterLocation, nil, rewritehttp.Guard(proxy, requireLogin, "/admin"))
 //
-// A [NewProxy] maps such rules back if no Mount or Handler stands between the two, so let them remove any prefix too.
-// Set the Host behind the guard, because a check may build the address to return to from it. Forward rules and the
-// path of a proxy's target always come behind the guard. A path without its first slash, as http.StripPrefix can
-// leave it, is always checked.
+// A [NewProxy] maps those rules back if no Mount or Handler stands between the two, so let them remove any prefix too.
+// Only a rule for the Host belongs behind the guard, because a check may build the address to return to from it.
+//
+// The guard never sees the result of Forward rules, or the path of a proxy's target. It always checks a path
+// without its first slash, as http.StripPrefix can leave it.
 //
 // A request that skips the check loses SCRIPT_NAME, X-Script-Name, X-Original-URL and X-Rewrite-URL in every
 // spelling, because some backends would serve another path for those. That happens in a copy of the request.

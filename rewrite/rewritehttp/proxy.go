@@ -34,6 +34,7 @@ import (
 //  3. It runs the Forward rules of each program whose AfterLocation rules have been run by a [Handler], a
 //     [Middleware] or routehttp.Route, the outermost first.
 //  4. It replaces or removes [the headers by which a client could speak for it], such as X-Forwarded-For.
+//     X-Forwarded-Host does not follow a Forward rule for the Host.
 //  5. It withdraws an offer to upgrade to h2c, because the requests in that tunnel would pass no guard.
 //
 // A request is refused if its Connection header names another of its headers that is not hop-by-hop, because

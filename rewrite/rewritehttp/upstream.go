@@ -18,7 +18,8 @@ import (
 // It is a part for a proxy that you build by hand; [NewProxy] is a whole one. Give yours a
 // [NewProxyTransport], because the default transport obeys HTTP_PROXY, and a forward proxy would
 // connect to the Host that the client has chosen. As NewProxy does, SetUpstream withdraws an offer to
-// upgrade to h2c, and closes the backend's connection after an offer with a body or a login by NTLM or Negotiate.
+// upgrade to h2c, and closes the backend's connection after a login by NTLM or Negotiate. It also closes that after
+// an offer with a body, which a backend that declines the offer may read as another request.
 // It wraps the body of an HTTP/1 request, so that [ModifyResponse] can treat an early answer.
 //
 // It also restores the query that [Middleware] or [With] produced, from which

@@ -51,7 +51,7 @@ func newHandler(target *url.URL, isValid func(user, password string) bool) http.
 	login := &formLogin{sessions: scs.New(), isValid: isValid}
 	login.sessions.Cookie.Name = "proxy_login" // Flask would overwrite the default, "session"
 	login.sessions.Cookie.Secure = false       // set it once clients use https
-	proxy := login.newProxy(target)
+	proxy := login.keepPrivate(login.newProxy(target))
 
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /login", login.showForm)
@@ -162,7 +162,7 @@ func (l *formLogin) logOut(w http.ResponseWriter, r *http.Request) {
 }
 
 // newProxy tells the backend the user in X-User. Headers are changed in Rewrite, since open requests skip the check.
-func (l *formLogin) newProxy(target *url.URL) http.Handler {
+func (l *formLogin) newProxy(target *url.URL) *httputil.ReverseProxy {
 	proxy := rewritehttp.NewProxy(target)
 	prepare := proxy.Rewrite
 	proxy.Rewrite = func(pr *httputil.ProxyRequest) {
@@ -182,7 +182,12 @@ func (l *formLogin) newProxy(target *url.URL) http.Handler {
 		res.Header["Set-Cookie"] = slices.DeleteFunc(res.Header["Set-Cookie"], l.setsOurCookie)
 		return mapBack(res)
 	}
-	// The backend may make an open page for the user too. A guard without open paths makes every response private.
+	return proxy
+}
+
+// keepPrivate keeps a user's open pages out of shared caches too, since the backend may have made them for that user.
+func (l *formLogin) keepPrivate(proxy http.Handler) http.Handler {
+	// A guard without open paths makes every response private.
 	private := rewritehttp.GuardExcept(proxy, func(next http.Handler) http.Handler { return next })
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if l.user(r) != "" {

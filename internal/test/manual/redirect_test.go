@@ -29,7 +29,7 @@ func withRedirects(file []byte, next http.Handler) (http.Handler, error) {
 	if err != nil && !errors.Is(err, io.EOF) { // an empty file has no redirects
 		return nil, err
 	}
-	list, err := redirect.Compile(rules, nil) // with ${host} in a target, consider AllowedHosts
+	list, err := redirect.Compile(rules, nil)
 	if err != nil {
 		return nil, err // names every faulty rule, counting from 0
 	}
@@ -55,7 +55,8 @@ func redirectAnswer(t *testing.T, file, target, header string) string {
 func TestManualServesItsFileOfRedirects(t *testing.T) {
 	file := codeBlock.FindStringSubmatch(repo.Read(t, redirectsPage))[2]
 	for target, want := range map[string]string{
-		"http://de.old.example/a?b=1":      "301 https://de.old.example/a?b=1",
+		"http://de.old.example/a?b=1":      "301 https://de.new.example/a?b=1",
+		"/old":                             "301 /new",
 		"https://de.old.example/a%3Fb?c=1": "301 https://de.new.example/a%3Fb?c=1",
 		"/?a=1&p=7":                        "301 /posts/7",
 		"/":                                "302 /de/",
