@@ -121,6 +121,8 @@ func (d *Dispatcher) Notes() []string {
 //
 // If an Ingress asks a known controller for a login, a client certificate or a list of addresses, and a
 // rewriter that is not built in makes no guarded or closed entry of it, Dispatch closes its entries.
+// If no rewriter claims such an Ingress, or one with plugins of Kong or Middlewares of Traefik,
+// [Translation.Protect] keeps broader routes from serving its paths. Package dialects also knows snippets and firewalls.
 func (d *Dispatcher) Dispatch(in []*Ingress, c *Cluster) *Result {
 	if d == nil || d.known == nil {
 		d = &Dispatcher{known: dialects}
@@ -139,6 +141,7 @@ func (d *Dispatcher) translate(in []*Ingress, c *Cluster) *Result {
 	result := &Result{Decisions: slices.Grow([]Decision(nil), len(in))}
 	won := make([][]*Ingress, len(d.rewriters))
 	rank := make(map[Source]int, len(in))
+	var outside []Entry
 	withPaths := sync.OnceValue(func() map[string]bool { return hostsWithPaths(in) })
 	for _, ing := range inPrecedence(in) {
 		at := ing.Source()
@@ -157,12 +160,12 @@ func (d *Dispatcher) translate(in []*Ingress, c *Cluster) *Result {
 			decision.Rewriter = d.rewriters[i].Name()
 		} else {
 			result.Problems = append(result.Problems, unmatched(at, class, known))
+			outside = append(outside, c.unclaimedGuards(ing)...)
 		}
 		result.Decisions = append(result.Decisions, decision)
 	}
 
 	var lists [][]Entry
-	var outside []Entry
 	for i, r := range d.rewriters {
 		if len(won[i]) == 0 {
 			continue

@@ -11,6 +11,7 @@ import (
 	"github.com/readdress/readdress/internal/cause"
 	"github.com/readdress/readdress/internal/ingress/controllers"
 	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route/ingress/internal/overlap"
 	"github.com/readdress/readdress/route/ingress/policy"
 )
 
@@ -74,4 +75,29 @@ func guardsUnreadBy(r Rewriter, given []*Ingress, made []Entry) (problems []Prob
 		}
 	}
 	return problems
+}
+
+// unclaimedGuards returns closed entries for the paths of an Ingress that no rewriter claims, if it asks a known
+// controller for a login, a certificate or an address list. Protect keeps broader routes from serving those paths.
+func (c *Cluster) unclaimedGuards(in *Ingress) (closed []Entry) {
+	var guards policy.List
+	for _, key := range slices.Sorted(maps.Keys(in.Annotations)) {
+		// Kong and Traefik keep their logins in other objects, which only their rewriters can tell from harmless ones.
+		mayNameLogin := key == "konghq.com/plugins" || key == "traefik.ingress.kubernetes.io/router.middlewares"
+		if mayNameLogin && in.Annotations[key] != "" || controllers.RestrictsAccess(key, in.Annotations[key]) {
+			guards = append(guards, policy.Policy{Spec: &policy.Opaque{Name: key, Value: in.Annotations[key]}, Origin: key})
+		}
+	}
+	if guards == nil {
+		return nil
+	}
+	paths, _ := c.Paths(in) // only a rewriter reports their problems
+	for _, p := range paths {
+		for _, pattern := range overlap.DroppedPatterns(p.Host, p.Path, p.Type == "Exact") {
+			e := Entry{Source: p.Source, Pattern: pattern, Backends: []Backend{p.Backend}, Policies: guards}
+			e.Close(CodeUnmatched)
+			closed = append(closed, e)
+		}
+	}
+	return closed
 }

@@ -66,7 +66,7 @@ func TestServingTheEntriesOfARewriter(t *testing.T) {
 	assert.Equal(t, ingress.Error, foreign.Problems[0].Severity)
 
 	ofKong := ingressFor("admin", "kong", "/admin", map[string]string{"konghq.com/plugins": "login"})
-	assert.Equal(t, http.StatusOK, statusAt(besideRoot(ofKong), "/admin"), "its rewriter is missing")
+	assert.Equal(t, http.StatusInternalServerError, statusAt(besideRoot(ofKong), "/admin"), "its rewriter is missing")
 	withAll := dispatch(t, dialects.All(nil), ingressFor("root", "nginx", "/", nil), ofKong)
 	assert.Equal(t, http.StatusInternalServerError, statusAt(withAll, "/admin"))
 

@@ -292,6 +292,8 @@ func (l *loader) dispatch() {
 			d.Class, d.Known = "", false // the class was only the loader's guess
 		}
 	}
+	// The dialects know more guards than a Dispatcher does, such as snippets, so addUnclaimed replaces its list.
+	result.Outside = slices.DeleteFunc(result.Outside, func(e ingress.Entry) bool { return e.Closed == ingress.CodeUnmatched })
 	l.addUnclaimed(result.Decisions)
 	l.unserved = append(l.unserved, result.Outside...)
 	l.ingresses = result

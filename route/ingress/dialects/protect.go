@@ -7,6 +7,7 @@ import (
 	"github.com/readdress/readdress/internal/hostname"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/internal/dialect"
+	"github.com/readdress/readdress/route/ingress/internal/overlap"
 )
 
 // Ingresses, HTTPProxies and each listener of a Gateway have separate routing tables. A broad route
@@ -35,7 +36,7 @@ func (l *loader) addUnserved(in *ingress.Ingress, why ingress.Code) {
 	paths, _ := l.cluster.Paths(in) // only a dialect reports their problems
 	for i := 0; i < len(paths) && guards.Policies != nil; i++ {
 		p := &paths[i]
-		for _, pattern := range dialect.DroppedPatterns(p.Host, p.Path, p.Type == "Exact") {
+		for _, pattern := range overlap.DroppedPatterns(p.Host, p.Path, p.Type == "Exact") {
 			l.unserved = append(l.unserved, guards.ClosedEntry(p, pattern))
 		}
 	}

@@ -12,8 +12,8 @@ import (
 	"github.com/readdress/readdress/internal/regex"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
-	"github.com/readdress/readdress/route/ingress/internal/dialect"
 	"github.com/readdress/readdress/route/ingress/internal/judge"
+	"github.com/readdress/readdress/route/ingress/internal/overlap"
 )
 
 // mayBeGuarded reports whether a rule has a Middleware, before that has been read.
@@ -75,7 +75,7 @@ func (m PathMatch) isInvalidLiteral() bool {
 // or "/admin/.*".
 func (m PathMatch) covering(host string) route.Pattern {
 	text, _, _ := strings.Cut(strings.TrimSpace(m.Value), "#")
-	return dialect.DroppedPatterns(host, pathpkg.Clean("/"+text), false)[0]
+	return overlap.DroppedPatterns(host, pathpkg.Clean("/"+text), false)[0]
 }
 
 // standIn returns a pattern that covers an invalid match of a guarded rule, so

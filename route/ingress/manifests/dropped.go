@@ -9,6 +9,7 @@ import (
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/internal/dialect"
+	"github.com/readdress/readdress/route/ingress/internal/overlap"
 	"github.com/readdress/readdress/route/ingress/policy"
 )
 
@@ -220,7 +221,7 @@ func (t *salvager) collect(root *document.Node) (f findings) {
 			}
 		case text != "" && (key == "path" || key == "prefix" || key == "exact" || key == "regex"):
 			exact := key == "exact" || cmp.Or(parent.Get("pathType"), parent.Get("type")).Text() == "Exact"
-			f.paths, f.unrendered = append(f.paths, dialect.DroppedPatterns("", text, exact)...), f.unrendered || placeholder.MatchString(text)
+			f.paths, f.unrendered = append(f.paths, overlap.DroppedPatterns("", text, exact)...), f.unrendered || placeholder.MatchString(text)
 		case key != "header" && key != "queryParameter" && !strings.HasSuffix(key, "Policy"):
 			typed := unlessAmbiguous(n)
 			for name, value := range n.Members() {

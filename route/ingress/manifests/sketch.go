@@ -13,7 +13,7 @@ import (
 
 	"github.com/readdress/readdress/internal/document"
 	"github.com/readdress/readdress/route/ingress"
-	"github.com/readdress/readdress/route/ingress/internal/dialect"
+	"github.com/readdress/readdress/route/ingress/internal/overlap"
 )
 
 // A sketch is what the text of one document seems to say.
@@ -83,7 +83,7 @@ func sketchOne(text string) (k sketch) {
 			k.hosts = append(k.hosts, value)
 		case "path", "prefix", "exact", "regex", "value":
 			if value != "" && (key != "value" || value[0] == '/' || value[0] == '{') {
-				k.paths = append(k.paths, dialect.DroppedPatterns("", value, false)...)
+				k.paths = append(k.paths, overlap.DroppedPatterns("", value, false)...)
 			}
 		default:
 			k.addGuard(key, cmp.Or(value, unknownValue))
