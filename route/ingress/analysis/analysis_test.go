@@ -30,7 +30,8 @@ func siteOf(tb testing.TB, entries ...entry) *site.Site {
 			entries[i].Backends = []ingress.Backend{backend("s", 1)}
 		}
 	}
-	s, problems := site.New(entries, nil)
+	// The Site is left unprotected, so that the analysis has ways around its guards to find.
+	s, problems := site.New(entries, &site.Options{Cluster: &ingress.Cluster{DeferProtection: true}})
 	for _, p := range problems {
 		require.NotEqual(tb, ingress.Error, p.Severity, p)
 	}

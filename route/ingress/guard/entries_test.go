@@ -44,7 +44,11 @@ func readEntries(t *testing.T, file string) (entries []ingress.Entry) {
 
 // serveEntries makes r serve entries with g, which may be nil.
 func (r *rig) serveEntries(entries []ingress.Entry, g site.Guard) *rig {
-	s, problems := site.New(entries, &site.Options{Guard: g})
+	return r.serveWith(entries, &site.Options{Guard: g})
+}
+
+func (r *rig) serveWith(entries []ingress.Entry, opts *site.Options) *rig {
+	s, problems := site.New(entries, opts)
 	r.Result = &ingress.Result{Problems: problems}
 	r.handler = sitehttp.New(s, &sitehttp.Options{
 		Transport: transport(func(_ http.ResponseWriter, req *http.Request) { r.forwarded = req.Clone(req.Context()) }),
@@ -250,14 +254,15 @@ func isWayAround(open, guarded randomEntry, host, path string, all []randomEntry
 	return guarded.guard != "" && sameServer && sameHost && strings.HasPrefix(path, guarded.path) && !slices.ContainsFunc(all, isException)
 }
 
-// Each random entry file is served twice: with a Guard, and as a reference without one, so that
+// Each random entry file is served twice: with a Guard, and as an unprotected reference without one, so that
 // every guarded entry is closed. With the Guard, an outsider may only be forwarded by an unguarded
 // entry that is no way around a guard, and only if the reference forwards the request too.
 func TestHeavyEnforcingGuardsOfEntriesOpensNothingToOutsiders(t *testing.T) {
+	unprotected := &site.Options{Cluster: &ingress.Cluster{DeferProtection: true}}
 	opened, stopped, seeds := 0, 0, optin.Sample(t, testsize.Of(t, 1500, 20_000))
 	for seed := range uint64(seeds) {
 		list, file := randomFile(testseed.Rand(t, seed, 53))
-		r, reference := serveFile(t, file), new(rig).serveEntries(readEntries(t, file), nil)
+		r, reference := serveFile(t, file), new(rig).serveWith(readEntries(t, file), unprotected)
 		for _, host := range []string{"h", "x.h", "y.h", "other"} {
 			for _, path := range []string{"/", "/a", "/a/b", "/a/c"} {
 				url := "http://" + host + path

@@ -1,6 +1,6 @@
 package site
 
-// This file applies Options.Guard.
+// This file applies Options.Guard, and leaves no way around the guards of entries.
 
 import (
 	"fmt"
@@ -71,20 +71,25 @@ func (v *review) enforcerOf(p policy.Policy, at policyAt, enforce ingress.Enforc
 
 func policyOrigin(i int) rewrite.Origin { return rewrite.Origin{Key: fmt.Sprintf("policies[%d]", i)} }
 
-// protect changes entries so that there is no way around their guards, and returns the entries that
-// have to be added for that. The others keep their places and their faults, for Build to report.
-func (v *review) protect(entries []ingress.Entry) (added []ingress.Entry) {
+func isProtected(e ingress.Entry) bool { return e.Protection() >= ingress.ClosedForCause }
+
+// protect changes entries so that there is no way around their guards, and appends the entries that
+// are needed for that. The others keep their places and their faults, for Build to report.
+func (v *review) protect(entries []ingress.Entry) []ingress.Entry {
 	t, indexes := v.routable(entries)
 	given := len(t.Entries)
 	t.Validate(v.cluster)
 	t.Problems = nil
+	for k := range t.Entries {
+		keepUpstreams(&t.Entries[k], &entries[indexes[k]])
+	}
 	t.Protect(nil, v.cluster)
 
 	for k, e := range t.Entries {
 		e.Source = v.ownSource(e.Source)
 		switch {
 		case k >= given:
-			added = append(added, e)
+			entries = append(entries, e)
 		case e.Closed == ingress.CodeBypass:
 			entries[indexes[k]] = e
 		default:
@@ -100,7 +105,19 @@ func (v *review) protect(entries []ingress.Entry) (added []ingress.Entry) {
 		}
 		v.problems = append(v.problems, p)
 	}
-	return added
+	return entries
+}
+
+// keepUpstreams gives e the addresses of its original back, if Validate has closed it. A closed
+// entry without any would have its path closed for all upstreams.
+func keepUpstreams(e, original *ingress.Entry) {
+	if e.Closed != ingress.CodeBadEntry || len(original.Backends) == 0 {
+		return
+	}
+	e.Backends = byAddress(original.Backends)
+	for i := range e.Backends {
+		e.Backends[i].Invalid = true
+	}
 }
 
 // withoutIdleDetours returns the problems of t, except the warnings about the other scheme of a

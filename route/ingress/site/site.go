@@ -24,9 +24,8 @@ type Options struct {
 	// Input is the policy for URLs. If it is nil, dot-segments are refused and
 	// escapes reach the backend as the client wrote them.
 	Input *rewrite.Input
-	// Guard, if set, gives the policies of the entries their enforcers. The entries are then also
-	// protected against ways around a guard, as [ingress.Translation.Protect] describes. Entries from
-	// package dialects have both already.
+	// Guard, if set, gives the policies of the entries their enforcers. Entries from package
+	// dialects have them already.
 	Guard Guard
 }
 
@@ -76,7 +75,8 @@ func (r *Route) program() *rewrite.Program { return r.Compiled.Program }
 func (r *Route) redirectsHTTP() bool { return r.Entry.Redirect != nil && r.Entry.When.Scheme == "http" }
 
 // New compiles entries into a Site, which is never nil. It retains the entries, so
-// the caller must not modify them afterwards.
+// the caller must not modify them afterwards. It keeps broader routes from serving guarded and closed
+// paths, as [ingress.Translation.Protect] describes, unless there is no Guard and the Cluster has DeferProtection.
 //
 // The problems begin with those of Options.Guard, and of [ingress.Build]: an entry that does not
 // compile answers 500, and the others are served. One with an invalid host, path or condition is
@@ -100,9 +100,12 @@ func New(entries []ingress.Entry, opts *Options) (*Site, []ingress.Problem) {
 		opts = &Options{}
 	}
 	v := newReview(entries, opts.Cluster)
-	if opts.Guard != nil {
-		entries = v.enforce(entries, opts.Guard)
-		entries = append(entries, v.protect(entries)...)
+	isLeftToCaller := opts.Cluster != nil && opts.Cluster.DeferProtection
+	switch {
+	case opts.Guard != nil:
+		entries = v.protect(v.enforce(entries, opts.Guard))
+	case !isLeftToCaller && slices.ContainsFunc(entries, isProtected):
+		entries = v.protect(slices.Clone(entries))
 	}
 	s := &Site{routes: make([]*Route, 0, len(entries))}
 	if opts.Input != nil {

@@ -19,6 +19,7 @@ func (c *Config) ByPort(order func([]ingress.Entry) []ingress.Entry) *Config {
 	own := *c
 	own.Sites, own.tables, own.gateways = nil, nil, nil
 	cluster := &ingress.Cluster{Rewrite: c.rewrite, Table: &route.Options{AnyDepthWildcard: true}}
+	cluster.DeferProtection = true // the tables show the order of a real controller, which protects nothing
 	var tables []*site.Site
 	tableOf := make(map[*site.Site]int)
 	for i, group := range c.listenersByPort() {
