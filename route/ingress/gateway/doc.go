@@ -61,7 +61,8 @@
 // a CA is missing, the backend's share answers 500.
 //
 // An unknown field, or an empty one that the API forbids such as method: "",
-// invalidates its match or filter, and is a warning elsewhere. If a list names a
+// invalidates its match or filter. One that looks like a misspelled or misplaced filter
+// closes its rule, backend or route, and any other is a warning. If a list names a
 // header or query parameter twice, the first counts ([CodeSameName]). A header in
 // two of set, add and remove invalidates the filter.
 //

@@ -3,8 +3,10 @@ package gateway
 import (
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/readdress/readdress/internal/cause"
+	"github.com/readdress/readdress/internal/names"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/internal/class"
@@ -62,12 +64,23 @@ func (f field) sameName() {
 
 const unknownField = "the field is unknown or empty: correct its name, indentation or value, and remove it only if it is not meant to select or restrict requests"
 
-// unread reports the fields of f that were not decoded.
-func (f field) unread(names []string, harmless ...string) {
-	for _, name := range names {
-		if at := f.in("." + name).origin(); slices.Contains(harmless, name) {
+// mayBeFilter reports whether a field that was not decoded looks like a misspelled or misplaced filter, which
+// may be a guard. Other fields may come from a newer Gateway API, and must not take a route offline.
+func mayBeFilter(name string) bool {
+	last := name[strings.LastIndexByte(name, '.')+1:]
+	return names.Mistyped(last, []string{"filters", "extensionRef", "externalAuth"}) != ""
+}
+
+// unread reports the fields of f that were not decoded, and closes f if one may be a filter.
+func (f field) unread(list []string, harmless ...string) {
+	for _, name := range list {
+		at := f.in("." + name).origin()
+		switch {
+		case slices.Contains(harmless, name):
 			f.Note(CodeIgnored, at, "the field is ignored: it does not affect routing or rewriting within a listener")
-		} else {
+		case mayBeFilter(name):
+			f.Fail(class.Guard, CodeUnknownField, at, unknownField).Err = cause.ErrUnknownKey
+		default:
 			f.Warn(CodeUnknownField, at, unknownField).Err = cause.ErrUnknownKey
 		}
 	}

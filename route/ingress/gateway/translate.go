@@ -131,7 +131,7 @@ func (t *translator) route(spec field, r *HTTPRoute) {
 	t.kong = t.readKong(spec, r)
 	t.traefik = slices.ContainsFunc(r.Parents, func(p ParentRef) bool { return t.classes[r.parent(p)].is(traefik) })
 	t.object, t.middlewares = r, t.Traefik != nil && t.mayBeTraefiks(r)
-	spec.unread(r.Unread, "useDefaultGateways")
+	field{&t.guards, spec.key}.unread(r.Unread, "useDefaultGateways")
 	t.hosts = readHosts(spec.in(".hostnames"), r.Hostnames)
 	if len(t.hosts) == 0 {
 		return
@@ -261,7 +261,8 @@ func (t *translator) matches(at field, rule *Rule, guards *dialect.Report) (rout
 		if !ok && list[i].Path.isInvalidLiteral() && isGuarded() {
 			r.Pattern = list[i].Path.covering(t.hosts[0])
 		}
-		if !ok && (guards.Protected() || t.mayBeGuarded(rule) || isGuarded()) {
+		hasLostFilter := slices.ContainsFunc(list[i].Unread, mayBeFilter)
+		if !ok && (hasLostFilter || guards.Protected() || t.mayBeGuarded(rule) || isGuarded()) {
 			guards.Close(CodeGuard)
 			r.Pattern, ok = standIn(at, r.Pattern, t.c)
 			r.When = route.Conditions{}
