@@ -64,9 +64,8 @@ type Config struct {
 	// therefore also takes requests for the hosts of the other two, except that in Compat
 	// mode Contour's Ingresses and HTTPProxies share one table.
 	//
-	// It also closes the guarded paths that are not served and would fall to a wider host. If you
-	// serve its parts alone, such paths stay open, except that the Sites in Gateways close those of
-	// HTTPRoutes.
+	// It also closes the guarded paths that are not served and would fall to a wider host. If there are
+	// any, each part is joined with the tables that close them, and so has no [site.Site.Table].
 	Site *site.Site
 
 	// These are the parts of Site. In Compat mode, Ingresses also has the routes of HTTPProxies
@@ -80,7 +79,7 @@ type Config struct {
 
 	owners          owners
 	withoutStandIns *site.Site // Site without the tables of stand-ins
-	sound           *Config    // with the Sites as they were before they were refused, or nil
+	sound           *Config    // with the Sites as they were before wrapParts, or nil
 }
 
 // Compile translates and compiles the objects, which it does not modify. An object with
@@ -135,8 +134,12 @@ func (o *Objects) Compile(c *ingress.Cluster, opts *Options) *Config {
 		parts, ingressProblems = append(parts, s), append(ingressProblems, problems...)
 	}
 	config.withoutStandIns = site.Join(parts...)
-	config.Site = site.Join(append(parts, l.compileStandIns()...)...)
+	last := l.compileStandIns()
+	config.Site = site.Join(append(parts, last...)...)
 	config.Problems = slices.Concat(ingresses.Problems, ingressProblems, attached.Problems, routeProblems, proxies.Problems, proxyProblems)
+	if len(last) > 0 { // a program may serve a part alone
+		config.wrapParts(func(part *site.Site) *site.Site { return site.Join(append([]*site.Site{part}, last...)...) })
+	}
 	if o.files != nil {
 		config.refuse(inmanifests.LostGuards(o.files, config.Problems, l.opts.Handled), l.unserved)
 	}
@@ -149,23 +152,27 @@ func (c *Config) refuse(lost []*ingress.LostGuardError, unserved []ingress.Entry
 	if len(lost) == 0 {
 		return
 	}
-	c.sound = new(*c)
-	c.Problems, c.Gateways = slices.Clone(c.Problems), slices.Clone(c.Gateways)
+	refused := func(s *site.Site) *site.Site { return insite.WithRefusal(s, lost[0]) }
+	c.wrapParts(refused)
+	c.Problems = slices.Clone(c.Problems)
 	for _, e := range lost {
 		c.Problems = append(c.Problems, advice.Refusal(e))
 	}
 	closed, _ := site.New(unserved, nil) // c has their problems
-	c.Site = site.Join(c.Site, closed)
-	sites := []**site.Site{&c.Site, &c.Ingresses, &c.HTTPProxies}
+	c.Site = refused(site.Join(c.Site, closed))
+}
+
+// wrapParts replaces each part of c.Site in c, and keeps the original Config in c.sound.
+func (c *Config) wrapParts(wrap func(*site.Site) *site.Site) {
+	c.sound = cmp.Or(c.sound, new(*c))
+	c.Ingresses, c.HTTPProxies = wrap(c.Ingresses), wrap(c.HTTPProxies)
+	c.Gateways = slices.Clone(c.Gateways)
 	for i := range c.Gateways {
 		g := &c.Gateways[i]
 		g.Sites = slices.Clone(g.Sites)
 		for j := range g.Sites {
-			sites = append(sites, &g.Sites[j])
+			g.Sites[j] = wrap(g.Sites[j])
 		}
-	}
-	for _, s := range sites {
-		*s = insite.WithRefusal(*s, lost[0])
 	}
 }
 
