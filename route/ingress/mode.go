@@ -10,7 +10,8 @@ import "fmt"
 type Mode int8
 
 const (
-	// Strict follows the Kubernetes rules and treats each Ingress independently.
+	// Strict follows the Kubernetes rules and treats each Ingress independently, except that a
+	// demand for client certificates can also cover the other Ingresses of its host and namespace.
 	Strict Mode = iota
 	// Compat reproduces the controller's behaviour, including its quirks.
 	Compat

@@ -19,7 +19,7 @@ const (
 	maxSpellingWork  = 1 << 14 // the spellings of a host times its expressions
 )
 
-// lintLetterCase notes each guarded path that reaches its Service without the guard if it is
+// lintLetterCase notes each guarded path that matches an open route to its Service if it is
 // written in other letter case. The locations of h must be sorted.
 func (h *host) lintLetterCase() {
 	if !slices.ContainsFunc(h.locations, (*location).guardsOneCase) {
@@ -40,7 +40,8 @@ func (h *host) lintLetterCase() {
 			work += expressions
 			other := owner(path)
 			if other != nil && other.leadsAround(l) {
-				l.Note(CodeRegexPrefix, atPath, "the controller guards this path in any letter case, but in Strict mode %s reaches the same Service without this guard: "+
+				l.Note(CodeRegexPrefix, atPath, "the controller guards this path in any letter case, but in Strict mode %s matches an open route "+
+					"to the same Service, so a Site refuses it with 400 for every client, unless that route has this spelling: "+
 					"%s, and check the change with readdress diff, because the longer path can take another route's requests", path, l.anyCaseRemedy())
 				l.Relate(other.Source)
 				break

@@ -2,14 +2,17 @@ package nginx_test
 
 import (
 	"maps"
+	"regexp"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/nginx"
+	"github.com/readdress/readdress/route/ingress/site"
 )
 
 // guardedAndOther returns two Ingresses for one host and Service, of which the first has a guard.
@@ -31,6 +34,13 @@ func problemsSaying(text string, mode nginx.Mode, list []*ingress.Ingress) (foun
 	return found
 }
 
+func statusOnASite(list []*ingress.Ingress, path string) int {
+	s, _ := site.New(nginx.New(nil).Rewrite(list, nil).Entries, nil)
+	var d site.Decision
+	s.Decide(&d, site.Request{URL: rewrite.URL{Scheme: "http", Host: "h", Path: path}}, nil)
+	return d.Status
+}
+
 func TestAGuardThatStrictWeakensGetsANoteWithARemedy(t *testing.T) {
 	const specific = "ImplementationSpecific "
 	useRegex := values{"use-regex": "true"}
@@ -43,6 +53,8 @@ func TestAGuardThatStrictWeakensGetsANoteWithARemedy(t *testing.T) {
 		{useRegex, nil, specific + "/(ops|api)/admin", "Prefix /api", "/api/Admin", "/(?i)(ops|api)/admin"},
 		{useRegex, nil, specific + "/api/(?i)admin", "Prefix /", "/API/admin", "/(?i)api/(?i)admin"},
 		{useRegex, nil, specific + `/.*\.env$`, "Prefix /", "/a.ENV", `/(?i).*\.env$`},
+		{useRegex, nil, specific + "/admin.*", "Prefix /", "/ADMIN", "/(?i)admin.*"},
+		{useRegex, nil, specific + "/[a-z]+/admin", "Prefix /", "/x/ADMIN", "/(?i)[a-z]+/admin"},
 		{useRegex, nil, "Prefix /ADMIN/", "Prefix /", "/admin", "/(?i)ADMIN(/|$)(.*)"},
 		{nil, useRegex, "Prefix /admin", specific + "/(.*)", "/Admin", "/(?i)admin(/|$)(.*)"},
 		{values{"rewrite-target": "/b"}, nil, "Exact /a.txt", "Prefix /", "/A.txt", `/(?i)a\.txt$`},
@@ -56,6 +68,10 @@ func TestAGuardThatStrictWeakensGetsANoteWithARemedy(t *testing.T) {
 			assert.Equal(t, ingress.Note, notes[0].Severity)
 			assert.Contains(t, notes[0].Detail, "write "+c.remedy)
 			assert.Contains(t, notes[0].Detail, "readdress diff")
+			named := regexp.MustCompile(`Strict mode (\S+) .* with 400`).FindStringSubmatch(notes[0].Detail)
+			require.NotNil(t, named)
+			assert.Equal(t, 400, statusOnASite(list, named[1]), named[1])
+			assert.Equal(t, 400, statusOnASite(list, c.request))
 
 			list = guardedAndOther(c.own, specific+c.remedy, c.others, c.open)
 			list[0].Annotations[prefix+"use-regex"] = "true"

@@ -11,7 +11,8 @@ import (
 type Mode = ingress.Mode
 
 const (
-	// Strict translates each Ingress on its own. Path types mean what Kubernetes
+	// Strict translates each Ingress on its own, except that a demand for client certificates
+	// also covers the other Ingresses of its host and namespace. Path types mean what Kubernetes
 	// says, letter case matters, and the redirect to https precedes app-root.
 	Strict = ingress.Strict
 	// Compat behaves like ingress-nginx v1.15.1, as far as the guarantees of

@@ -50,14 +50,16 @@ func mayChangeRoute(e *ingress.Entry) bool {
 	return slices.ContainsFunc(e.Rules, func(r rewrite.Rule) bool { return r.Hook == rewrite.BeforeLocation })
 }
 
+const answersBeforePolicies = "the entry answers every client itself, before any policy applies: " +
+	"let a backend answer if the policy should apply, and otherwise remove it"
+
 // checkAnswer notes the settings of an entry that forwards nothing, if they concern only forwarding.
 func (f *effects) checkAnswer(e *ingress.Entry, index int) {
 	for _, s := range e.Settings() {
 		switch {
 		case s.Affects("https", false), s.Name == ingress.SettingErrorPages: // those replace a fixed response too
 		case s.Name == ingress.SettingPolicy:
-			f.noteNoEffect(index, "", "the entry answers every client itself, before any policy applies: "+
-				"let a backend answer if the policy should apply, and otherwise remove it")
+			f.noteNoEffect(index, "", answersBeforePolicies)
 		default:
 			f.noteNoEffect(index, "", fmt.Sprintf("the entry answers every request itself, so it has no use for its %s: remove that", s.Name))
 		}
@@ -90,7 +92,11 @@ func isUnappliedGuard(p policy.Policy) bool { return p.Required() && !p.Applied(
 // noteGuards notes the guards of e that lack an enforcer.
 func (f *effects) noteGuards(e *ingress.Entry, index int) {
 	for i, p := range e.Policies {
-		if isUnappliedGuard(p) {
+		switch {
+		case !isUnappliedGuard(p):
+		case answersItself(e):
+			f.note(index, ingress.Problem{Code: ingress.CodeUnenforced, Origin: policyOrigin(i), Detail: answersBeforePolicies})
+		default:
 			f.noteUnenforced(p, policyAt{index, i}, ingress.Problem{Code: ingress.CodeUnenforced, Status: statusInternalError}, "answers 500")
 		}
 	}

@@ -5,6 +5,7 @@ package site_test
 import (
 	"errors"
 	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -128,4 +129,20 @@ func TestWorkOfGuardedEntries(t *testing.T) {
 		require.NoError(t, yaml.Unmarshal([]byte(file), &entries))
 		return func() { site.New(entries, enforcesAll) }
 	})
+}
+
+func TestTheNoteForAnUnenforcedGuardHasTheStatusThatClientsGet(t *testing.T) {
+	for answer, want := range map[string]int{
+		`upstream: "app:80"`:                         500,
+		`redirect: {location: "https://b.example/"}`: 302,
+	} {
+		var entries []ingress.Entry
+		require.NoError(t, yaml.Unmarshal([]byte(`[{`+answer+`, policies: [`+allowed+`]}]`), &entries))
+		s, problems := site.New(entries, nil)
+		assert.Equal(t, want, statusOver(s, "a.example", "/"))
+		require.Len(t, problems, 1, answer)
+		assert.Equal(t, ingress.CodeUnenforced, problems[0].Code)
+		assert.Equal(t, want == 500, problems[0].Status == 500, answer)
+		assert.Equal(t, want == 500, strings.Contains(problems[0].Detail, "500"), answer)
+	}
 }
