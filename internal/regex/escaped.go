@@ -51,22 +51,32 @@ func (e *Expr) Escaped() (*Expr, error) {
 	return e.derived(replaceAtoms(e.text, isEscaped, atom.alternatives))
 }
 
-// InBothSpellings returns e with its escape beside each literal punctuation mark that only some clients escape,
-// so that ^/a\(1\) also matches /a%281%29. Classes stay as they are. It fails as [Expr.Escaped] does.
+// InBothSpellings returns e with its escape beside each punctuation mark that only some clients escape, so that
+// ^/a\(1\) also matches /a%281%29. It fails as [Expr.Escaped] does.
+//
+// That concerns only the address with which e begins, up to its first repeat. A later mark, as in ^/(.*),(.*),
+// divides the path, and a client escapes that mark where it is data.
 func (e *Expr) InBothSpellings() (*Expr, error) {
-	return e.derived(replaceAtoms(e.text, isPunctuation, atom.spellings))
+	if e.First().Other {
+		return e, nil
+	}
+	end := len(e.text)
+	for at, token := range tokens(e.text) {
+		if isQuantifier(token) && token != "?" {
+			end = at
+			break
+		}
+	}
+	return e.derived(replaceAtoms(e.text, isPunctuation, func(a atom) []string {
+		mark := strings.TrimPrefix(a.text, `\`)
+		if a.offset >= end || len(mark) != 1 || !escape.IsPunctuation(mark[0]) {
+			return nil
+		}
+		return []string{a.text, fmt.Sprintf("%%%X", mark[0])}
+	}))
 }
 
 func isPunctuation(r rune) bool { return r < utf8.RuneSelf && escape.IsPunctuation(byte(r)) }
-
-// spellings returns a and its escape if a is one punctuation mark, and otherwise nil.
-func (a atom) spellings() []string {
-	class := a.class()
-	if len(class) != 2 || class[0] != class[1] || !isPunctuation(class[0]) {
-		return nil
-	}
-	return []string{a.text, fmt.Sprintf("%%%X", class[0])}
-}
 
 // derived parses a text that has been made from that of e.
 func (e *Expr) derived(text string) (*Expr, error) {

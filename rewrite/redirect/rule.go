@@ -30,8 +30,9 @@ type Rule struct {
 	Host string `json:"host,omitempty" yaml:"host,omitempty"`
 
 	// Path is a regular expression as in [rewrite.RewritePath]. It sees the path without the
-	// query, and matches anywhere in it, so write ^/old$ for a single page. Outside a class, punctuation that
-	// only some clients escape also matches its escape, so ^/a\(1\)$ matches /a%281%29.
+	// query, and matches anywhere in it, so write ^/old$ for a single page. Punctuation that only some clients
+	// escape also matches its escape, so ^/a\(1\)$ matches /a%281%29. That holds outside classes, from the
+	// first slash up to the first repeat, such as .* or \d+.
 	Path string `json:"path,omitempty" yaml:"path,omitempty"`
 
 	// Unless has expressions like Path, none of which may match. It replaces a negative lookahead.
