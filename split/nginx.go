@@ -168,7 +168,8 @@ func cutsName(key string) bool {
 	for _, variable := range strings.Split(key, "$")[1:] {
 		kind, _, _ := strings.Cut(strings.ToLower(variable), "_")
 		isNamedByUser := kind == "http" || kind == "cookie" || kind == "arg"
-		if isNamedByUser && strings.ContainsAny(strings.TrimRight(variable, "-."), "-.") {
+		after := strings.TrimLeftFunc(variable, func(r rune) bool { return r == '_' || isAlnum(byte(r)) })
+		if isNamedByUser && len(after) > 1 && (after[0] == '-' || after[0] == '.') {
 			return true
 		}
 	}
