@@ -120,7 +120,7 @@ func specOf(data []byte) jsonread.Value {
 }
 
 // keepGuardFilters stores the configuration of the filters that may be guards, which
-// has no field. data is the manifest of r.
+// has no field, and finds those that stand below a match. data is the manifest of r.
 func (r *HTTPRoute) keepGuardFilters(data []byte) {
 	rules := sync.OnceValue(func() []jsonread.Value { return specOf(data).Get("rules").Items() })
 	isGuard := func(f Filter) bool { return f.mayGuard() }
@@ -133,6 +133,21 @@ func (r *HTTPRoute) keepGuardFilters(data []byte) {
 				keepConfigs(ref.Filters, itemAt(itemAt(rules(), i).Get("backendRefs").Items(), j))
 			}
 		}
+		if slices.ContainsFunc(rule.Matches, func(m Match) bool { return slices.Contains(m.Unread, "filters") }) {
+			markStrayGuards(rule.Matches, itemAt(rules(), i))
+		}
+	}
+}
+
+// markStrayGuards marks the matches below which a guard has been indented. rule is their rule's JSON.
+func markStrayGuards(matches []Match, rule jsonread.Value) {
+	isGuard := func(filter jsonread.Value) bool {
+		f := Filter{Type: filter.Get("type").Text()}
+		return f.mayGuard()
+	}
+	raw := rule.Get("matches").Items()
+	for i := range min(len(matches), len(raw)) {
+		matches[i].hasStrayGuard = slices.ContainsFunc(raw[i].Get("filters").Items(), isGuard)
 	}
 }
 

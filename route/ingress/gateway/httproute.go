@@ -50,6 +50,8 @@ type Match struct {
 	QueryParams []ValueMatch `json:"queryParams,omitempty"`
 	Method      string       `json:"method,omitempty" read:"nonzero"` // "": any
 	Unread      []string     `json:"-"`                               // names of further fields of the manifest, such as path.other, and of empty ones
+
+	hasStrayGuard bool // a filter that may be a guard is indented below the match
 }
 
 // A PathMatch says how a path is compared.
