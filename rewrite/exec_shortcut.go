@@ -14,6 +14,7 @@ package rewrite
 // unchanged and starts the machine. The rule above declines /api/...json, which would become "/v2/..".
 
 import (
+	"bytes"
 	"slices"
 	"strings"
 
@@ -317,7 +318,7 @@ func (c *shortcut) expand(path string, u *URL, matches []int, s *Scratch) (newPa
 	if pathEnd > 1 && (buf[1] == '/' || buf[1] == '\\') {
 		return "", "" // the leading slashes have to be reduced to one
 	}
-	if c.scanForDots && escape.CountDots(buf).Any() {
+	if c.scanForDots && mayHaveDotSegment(buf) && escape.CountDots(buf).Any() {
 		return "", "" // the machine finds out whether the segment is new
 	}
 	if t.hasQuery {
@@ -339,6 +340,12 @@ func (c *shortcut) expand(path string, u *URL, matches []int, s *Scratch) (newPa
 func hasSafeEdges(s string) bool {
 	last := len(s) - 1
 	return s[0] != '.' && s[last] != '.' && s[last] != '%' && (last == 0 || s[last-1] != '%')
+}
+
+// mayHaveDotSegment reports whether a path has a dot behind a slash, or what could be another spelling of that.
+// It is quicker than counting, which a replacement such as /$1.$2 would need for each request.
+func mayHaveDotSegment(path []byte) bool {
+	return bytes.Contains(path, []byte("/.")) || bytes.IndexByte(path, '%') >= 0 || bytes.IndexByte(path, '\\') >= 0
 }
 
 // followsPercent reports whether offset i of a path with valid escapes is inside one of them.
