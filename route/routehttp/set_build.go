@@ -134,7 +134,8 @@ var foreignSegment = regexp.MustCompile(`/\*|/:[A-Za-z_]|/[^/{}]*\*$`)
 // would go to a wider route, which may lack their login.
 func foreignPatterns(given []route.Route[http.Handler]) (faults route.RouteErrors) {
 	for i, r := range given {
-		if isExpression(r.Pattern.Type) || !strings.ContainsAny(r.Pattern.Path, "*:") || !foreignSegment.MatchString(r.Pattern.Path) {
+		mayBeForeign := strings.Contains(r.Pattern.Path, "*") || strings.Contains(r.Pattern.Path, "/:")
+		if isExpression(r.Pattern.Type) || !mayBeForeign || !foreignSegment.MatchString(r.Pattern.Path) {
 			continue
 		}
 		err := fmt.Errorf("%.128q is written for another router: write /admin/ for all paths below /admin, and {id} for a parameter, "+
