@@ -2,11 +2,7 @@ package ingress
 
 // This file keeps a request's path and query from choosing the domain to which a pattern redirects.
 
-import (
-	"strings"
-
-	"github.com/readdress/readdress/internal/hostname"
-)
+import "strings"
 
 // hidden stands for a byte of the request's path or query. No valid Location has it.
 const hidden = "\x00"
@@ -36,11 +32,8 @@ func endHost(location, outline string) (string, error) {
 	isLeftOpen := written == "" || strings.ContainsAny(written[len(written)-1:], ".:-")
 	// As in http://node$1/, a capture completes a name that has no domain.
 	isOneLabel := !strings.ContainsAny(host, ".@")
-	// As in https://shop.example:80$1/, a capture completes the port.
-	name, _ := hostname.Split(host)
-	addsToPort := len(name) < len(written) && len(written) < len(host)
 	switch {
-	case isLeftOpen, addsToPort:
+	case isLeftOpen:
 	case len(host) > len(written) && !isOneLabel:
 		end := start + len(written)
 		return location[:end] + "/" + location[end:], nil

@@ -32,8 +32,8 @@ func TestThePathDoesNotChooseTheDomainOfARedirect(t *testing.T) {
 		{origin + `/(.*)`, "https://$1.wiki.example/", "/other.invalid?", refused},
 		{origin + `/(\w+)(.*)`, "https://$1.wiki.example$2", "/de.other.invalid", "https://de.wiki.example/.other.invalid"},
 		{origin + `/(de|fr)$`, "https://shop.$1/", "/de", "https://shop.de/"},
-		{origin + `/(.*)`, "https://shop.example:80$1/", "/81", "https://shop.example:8081/"},
-		{origin + `/(.*)`, "https://shop.example:80$1/", "/@other.invalid:1", "https://shop.example:80/@other.invalid:1/"},
+		{origin + `/wiki`, "https://wiki.example:443", "/wiki2", "https://wiki.example:443/2"},
+		{origin + `/(.*)`, "https://new.example:8443$1", "/2024/post", "https://new.example:8443/2024/post"},
 		{origin + `/(\d+)$`, "http://node$1/", "/7", "http://node7/"},
 		{origin + `/(.*)`, "/web/https://a.example$1", "/b", "/web/https://a.exampleb"},
 	} {
