@@ -120,7 +120,7 @@ func specOf(data []byte) jsonread.Value {
 }
 
 // keepGuardFilters stores the configuration of the filters that may be guards, which
-// has no field, and finds those that stand below a match. data is the manifest of r.
+// has no field, and judges those that stand below a match. data is the manifest of r.
 func (r *HTTPRoute) keepGuardFilters(data []byte) {
 	rules := sync.OnceValue(func() []jsonread.Value { return specOf(data).Get("rules").Items() })
 	isGuard := func(f Filter) bool { return f.mayGuard() }
@@ -134,21 +134,29 @@ func (r *HTTPRoute) keepGuardFilters(data []byte) {
 			}
 		}
 		if slices.ContainsFunc(rule.Matches, func(m Match) bool { return slices.Contains(m.Unread, "filters") }) {
-			markStrayGuards(rule.Matches, itemAt(rules(), i))
+			markHarmlessFilters(rule.Matches, itemAt(rules(), i))
 		}
 	}
 }
 
-// markStrayGuards marks the matches below which a guard has been indented. rule is their rule's JSON.
-func markStrayGuards(matches []Match, rule jsonread.Value) {
-	isGuard := func(filter jsonread.Value) bool {
-		f := Filter{Type: filter.Get("type").Text()}
-		return f.mayGuard()
+// markHarmlessFilters judges the filters that have been indented below the matches. rule is their rule's JSON.
+func markHarmlessFilters(matches []Match, rule jsonread.Value) {
+	mayGuard := func(filter jsonread.Value) bool {
+		return !slices.ContainsFunc(filterTypes, func(t filterType) bool { return t.name == filter.Get("type").Text() })
 	}
 	raw := rule.Get("matches").Items()
 	for i := range min(len(matches), len(raw)) {
-		matches[i].hasStrayGuard = slices.ContainsFunc(raw[i].Get("filters").Items(), isGuard)
+		filters := raw[i].Get("filters").Items()
+		matches[i].strayFiltersAreHarmless = len(filters) > 0 && !slices.ContainsFunc(filters, mayGuard)
 	}
+}
+
+// mayHaveLostGuard reports whether a field of m that was not decoded may be a misplaced guard.
+func (m *Match) mayHaveLostGuard() bool {
+	return slices.ContainsFunc(m.Unread, func(name string) bool {
+		isHarmless := name == "filters" && m.strayFiltersAreHarmless
+		return mayBeFilter(name) && !isHarmless
+	})
 }
 
 // keepConfigs stores the configuration of the guards among the filters of a rule or a backendRef,

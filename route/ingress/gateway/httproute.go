@@ -51,7 +51,7 @@ type Match struct {
 	Method      string       `json:"method,omitempty" read:"nonzero"` // "": any
 	Unread      []string     `json:"-"`                               // names of further fields of the manifest, such as path.other, and of empty ones
 
-	hasStrayGuard bool // a filter that may be a guard is indented below the match
+	strayFiltersAreHarmless bool // Unread has "filters", and none of those can be a guard
 }
 
 // A PathMatch says how a path is compared.

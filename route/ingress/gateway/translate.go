@@ -261,7 +261,7 @@ func (t *translator) matches(at field, rule *Rule, guards *dialect.Report) (rout
 		if !ok && list[i].Path.isInvalidLiteral() && isGuarded() {
 			r.Pattern = list[i].Path.covering(t.hosts[0])
 		}
-		if !ok && (list[i].hasStrayGuard || guards.Protected() || t.mayBeGuarded(rule) || isGuarded()) {
+		if !ok && (list[i].mayHaveLostGuard() || guards.Protected() || t.mayBeGuarded(rule) || isGuarded()) {
 			guards.Close(CodeGuard)
 			r.Pattern, ok = standIn(at, r.Pattern, t.c)
 			r.When = route.Conditions{}
