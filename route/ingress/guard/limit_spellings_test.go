@@ -239,6 +239,7 @@ func TestAnotherLetterCaseBehindTheBeginningOfAPattern(t *testing.T) {
 	for _, c := range []struct{ path, kind, disguised, open string }{
 		{"/users/{id}/edit", "Template", "/users/7/EDIT /USERS/7/Edit /users/7/%45dit //users/7/EDIT /users/A%2Fb/EDIT", "/users/EDIT /users/7/EDITS /users/7/EDIT/x"},
 		{"/users/{id}/resetKey/", "Template", "/users/7/resetkey/x /Users/7/RESETKEY/", "/users/7/reset"},
+		{"/{org}/users/{id}/Users", "Template", "/a/users/7/USERS /a/Users/7/users", "/a/users/7"},
 		{"/jobs/{name}:cancel", "Template", "/jobs/7:CANCEL /jobs/7%3ACANCEL", "/jobs/CANCEL"},
 		{"/(admin|metrics|health)", "RegexFirst", "/METRICS /Admin/x /METRICSx /HEALTH", "/Cart/A.PNG /x/METRICS"},
 		{"/[A-Z]{2}/(get|set)Keys?$", "RegexFirst", "/DE/GETKEYS /DE/setkeys", "/DE/Keys"},
@@ -273,4 +274,18 @@ func TestAnotherSpellingBehindAStrippedPrefix(t *testing.T) {
 			assert.Equal(t, []int{200, 200}, serveFile(t, fmt.Sprintf(entries, policy)).statuses(target, target), target)
 		}
 	}
+}
+
+func TestAnotherLetterCaseBesideSeveralPatterns(t *testing.T) {
+	guarded := `upstream: "x:1", policies: [` + onlyOffice + `]`
+	r := serveFile(t, `[{upstream: "x:1"},
+		{path: "/{org}/keys/{act}", path_type: Template, when: {methods: [DELETE]}, `+guarded+`},
+		{path: "/{org}/users/RESETall", path_type: Template, `+guarded+`},
+		{path: "/{org}/keys/resetAll", path_type: Template, `+guarded+`}]`)
+	assert.Equal(t, []int{403, 400, 400, 200}, r.statuses("/a/keys/resetAll", "/a/keys/resetall", "/a/KEYS/RESETALL", "/a/keys/List"))
+
+	r = serveFile(t, `[{path: "/api/flags/[A-Z]{2}$", path_type: RegexFirst, upstream: "x:1"},
+		{path: "/api/(get|list)Items$", path_type: RegexFirst, upstream: "x:1"},
+		{path: "/(api|admin)/", path_type: RegexFirst, `+guarded+`}]`)
+	assert.Equal(t, []int{200, 200, 403}, r.statuses("/api/flags/DE", "/api/getItems", "/api/flags/de"))
 }

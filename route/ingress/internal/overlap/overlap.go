@@ -105,6 +105,12 @@ func (p *Path) prepare() {
 	})
 }
 
+// Matches reports whether p matches a request's path.
+func (p *Path) Matches(path string) bool {
+	p.prepare()
+	return p.matches(path)
+}
+
 func (p *Path) matches(path string) bool {
 	_, ok := p.table.Lookup("", path)
 	return ok
