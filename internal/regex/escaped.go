@@ -57,23 +57,44 @@ func (e *Expr) Escaped() (*Expr, error) {
 // That concerns only the address with which e begins, up to its first repeat. A later mark, as in ^/(.*),(.*),
 // divides the path, and a client escapes that mark where it is data.
 func (e *Expr) InBothSpellings() (*Expr, error) {
-	if e.First().Other {
+	if !e.First().Slash {
 		return e, nil
 	}
-	end := len(e.text)
-	for at, token := range tokens(e.text) {
-		if isQuantifier(token) && token != "?" {
-			end = at
-			break
-		}
-	}
+	isBehindRepeat := behindRepeats(e.text)
 	return e.derived(replaceAtoms(e.text, isPunctuation, func(a atom) []string {
 		mark := strings.TrimPrefix(a.text, `\`)
-		if a.offset >= end || len(mark) != 1 || !escape.IsPunctuation(mark[0]) {
+		if isBehindRepeat[a.offset] || len(mark) != 1 || !escape.IsPunctuation(mark[0]) {
 			return nil
 		}
 		return []string{a.text, fmt.Sprintf("%%%X", mark[0])}
 	}))
+}
+
+// behindRepeats tells for each byte of a valid expression whether a repeat can have matched before it. In
+// (a+|b)c that holds for the c, and not for the b.
+func behindRepeats(text string) []bool {
+	type group struct{ atStart, inAnyAlternative bool }
+	open, isBehind := []group{{}}, false
+	marks := make([]bool, 0, len(text))
+	for _, token := range tokens(text) {
+		inner := &open[len(open)-1]
+		switch {
+		case token == "(":
+			open = append(open, group{atStart: isBehind})
+		case token == "|":
+			inner.inAnyAlternative = inner.inAnyAlternative || isBehind
+			isBehind = inner.atStart
+		case token == ")" && len(open) > 1:
+			isBehind = isBehind || inner.inAnyAlternative
+			open = open[:len(open)-1]
+		case isQuantifier(token) && token != "?":
+			isBehind = true
+		}
+		for range len(token) {
+			marks = append(marks, isBehind)
+		}
+	}
+	return marks
 }
 
 func isPunctuation(r rune) bool { return r < utf8.RuneSelf && escape.IsPunctuation(byte(r)) }

@@ -26,7 +26,7 @@ func answerOf(t *testing.T, path string, rules ...redirect.Rule) redirect.Answer
 
 func TestPunctuationMatchesAsItDoesInTheDecodedPath(t *testing.T) {
 	paths := texts.UpTo("/", []string{"a", "(", "%28", "+", "%2b", ":", "%3A", "$", "%24"}, 3)
-	for _, expr := range []string{`^/a\(`, `^/\(\+$`, `^/(?:a|:)+$`, `^/(?P<name>:a)`, `^/(?i:a):?\$$`, `^/\({2}`, `^/\Q(+\E$`, `/\+.*`} {
+	for _, expr := range []string{`^/a\(`, `^/\(\+$`, `^/(?:a|:)+$`, `^/(?P<name>:a)`, `^/(?i:a):?\$$`, `^/\({2}`, `^/\Q(+\E$`, `/\+.*`, `^/(?:a/.*|a:)$`, `^/?a:`, `^/b+|^/\(`} {
 		list, err := redirect.Compile([]redirect.Rule{{Path: expr, Status: 410}}, nil)
 		require.NoError(t, err)
 		reference := regexp.MustCompile(expr)
@@ -41,6 +41,7 @@ func TestPunctuationMatchesAsItDoesInTheDecodedPath(t *testing.T) {
 
 func TestAMarkThatDividesThePathIsNotItsEscape(t *testing.T) {
 	assert.Zero(t, answerOf(t, "/C%2B%2B.pdf", redirect.Rule{Path: `^/(.*)\+(.*)$`, To: "/$1%20$2"}).Status)
+	assert.Zero(t, answerOf(t, "/a%2Cb", redirect.Rule{Path: `^/(.*|x),`, Status: 403}).Status)
 	assert.Zero(t, answerOf(t, "/a%3Bb", redirect.Rule{Path: `;`, Status: 403}).Status)
 	assert.Equal(t, "/q/7/a%2Cb", answerOf(t, "/%40p/7,a%2Cb", redirect.Rule{Path: `^/@p/(.*),(.*)$`, To: "/q/$1/$2"}).Location)
 }
