@@ -17,8 +17,16 @@ func middlewareText(name, spec string) string {
 	return fmt.Sprintf("\n---\n{apiVersion: traefik.io/v1alpha1, kind: Middleware, metadata: {name: %s}, spec: {%s}}", name, spec)
 }
 
+func traefikServiceText(name, spec string) string {
+	return fmt.Sprintf("\n---\n{apiVersion: traefik.io/v1alpha1, kind: TraefikService, metadata: {name: %s}, spec: {%s}}", name, spec)
+}
+
 func ingressRouteText(routes string) string {
 	return "\n---\n{apiVersion: traefik.io/v1alpha1, kind: IngressRoute, metadata: {name: staff}, spec: {routes: [" + routes + "]}}" +
+		traefikServiceText("split", "weighted: {services: [{name: app, port: 80}]}") +
+		traefikServiceText("mirror", "mirroring: {name: app, port: 80}") +
+		traefikServiceText("nested", "weighted: {services: [{name: split, kind: TraefikService}]}") +
+		traefikServiceText("apart", "weighted: {services: [{name: other, port: 80}]}") +
 		middlewareText("login", "basicAuth: {secret: users}") +
 		middlewareText("sso", "plugin: {oidc: {}}") +
 		middlewareText("strip", "stripPrefix: {prefixes: [/a]}") +
@@ -44,8 +52,13 @@ func TestAnIngressRouteThatGuardsAServedServiceGetsItsFilesRefused(t *testing.T)
 		route("loop", "app"):                        false,
 		route("login", "app, namespace: other"):     false,
 
-		route("login", "api@internal, kind: TraefikService"):   false,
-		route("login", "other") + ", " + route("strip", "app"): false,
+		route("login", "split, kind: TraefikService"):            true,
+		route("login", "mirror, kind: TraefikService"):           true,
+		route("login", "nested, kind: TraefikService"):           true,
+		"{middleware: [{name: login}], services: [{name: app}]}": true,
+		route("login", "apart, kind: TraefikService"):            false,
+		route("login", "api@internal, kind: TraefikService"):     false,
+		route("login", "other") + ", " + route("strip", "app"):   false,
 	} {
 		for _, open := range []string{openIngress, oldIngress, openRoute, proxyText("routes: [{services: [{name: app, port: 80}]}]")} {
 			s, _ := loadText(t, strings.Replace(open, "CLASS", "traefik", 1)+ingressRouteText(routes), nil)
@@ -95,10 +108,12 @@ func TestAMisspelledNameOfAConfigMapWithAGuardGetsItsFilesRefused(t *testing.T) 
 	misspelled := configMap("ingress-nginx-controler", guard)
 	for text, isRefused := range map[string]bool{
 		misspelled: true,
-		configMap("edge-ingress-ngnix-controller", guard): true,
-		configMap("nginx-configurations", guard):          true,
+		configMap("edge-ingress-ngnix-controller", guard):    true,
+		configMap("ingress-nginx-internal-controler", guard): true,
+		configMap("nginx-configurations", guard):             true,
 
 		configMap("ingress-nginx-controler", "proxy-real-ip-cidr"): false,
+		configMap("shop-nginx-config", guard):                      false,
 		configMap("shop-settings", guard):                          false,
 		configMap("ingress-nginx-controller", guard) + misspelled:  false,
 	} {
