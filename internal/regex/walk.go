@@ -85,6 +85,51 @@ func (w *Walker) walk(text string, fold bool, from, to int) bool {
 	return len(pending) > 0
 }
 
+// Respell returns path in a letter case in which the expression matches it, or "" if there is none: for
+// /[^/]+/(get|set)Key, /Ann/GETKEY becomes /Ann/getKey. It changes only letters that are marked as free, and prefers
+// their own case. Each step is taken from steps, and the result means nothing once that is negative.
+func (w *Walker) Respell(path string, isFree []bool, steps *int) string {
+	type place struct{ pc, pos uint32 }
+	visited, text := make(map[place]bool), []byte(path)
+	var matchesFrom func(pc, pos uint32) bool
+	matchesFrom = func(pc, pos uint32) bool {
+		*steps--
+		if *steps < 0 || visited[place{pc, pos}] {
+			return false
+		}
+		visited[place{pc, pos}] = true
+		in, atEnd := &w.prog.Inst[pc], int(pos) == len(path)
+		switch in.Op {
+		case syntax.InstFail, syntax.InstMatch:
+			return in.Op == syntax.InstMatch
+		case syntax.InstAlt, syntax.InstAltMatch:
+			return matchesFrom(in.Out, pos) || matchesFrom(in.Arg, pos)
+		case syntax.InstCapture, syntax.InstNop:
+			return matchesFrom(in.Out, pos)
+		case syntax.InstEmptyWidth:
+			return in.MatchEmptyWidth(runeAt(path, int(pos)-1), runeAt(path, int(pos))) && matchesFrom(in.Out, pos)
+		}
+		if atEnd || !takes(in, rune(path[pos]), isFree[pos]) || !matchesFrom(in.Out, pos+1) {
+			return false
+		}
+		if !in.MatchRune(rune(path[pos])) {
+			text[pos] ^= 'a' - 'A'
+		}
+		return true
+	}
+	if w == nil || !matchesFrom(uint32(w.prog.Start), 0) {
+		return ""
+	}
+	return string(text)
+}
+
+func runeAt(text string, pos int) rune {
+	if pos < 0 || pos >= len(text) {
+		return noRune
+	}
+	return rune(text[pos])
+}
+
 // takes reports whether an instruction that consumes a character accepts c.
 func takes(in *syntax.Inst, c rune, fold bool) bool {
 	return in.MatchRune(c) || fold && (in.MatchRune(unicode.ToLower(c)) || in.MatchRune(unicode.ToUpper(c)))

@@ -2,6 +2,7 @@ package regex
 
 import (
 	"regexp"
+	"slices"
 	"testing"
 
 	"github.com/readdress/readdress/internal/test/testseed"
@@ -47,5 +48,44 @@ func TestWalkerAdmitsEveryBeginningOfAMatch(t *testing.T) {
 	}
 	if min(matches, denials) < 1000 {
 		t.Errorf("%d matches and %d denials are too few for the test to mean much", matches, denials)
+	}
+}
+
+func TestRespellFindsAMatchingCaseWheneverThereIsOne(t *testing.T) {
+	random := testseed.Rand(t, 99, 1)
+	join := func(pieces ...string) string {
+		text := "/"
+		for range 4 {
+			text += pieces[random.IntN(len(pieces))]
+		}
+		return text
+	}
+	changes := 0
+	for range 1000 {
+		expr := join("a", "B", "/", "", "[^/]+", "[a-z]*", "[^a]", ".*", "(a|B/)", "(?i:A)", "(/|$)", `\b`, "(a|)+", "|/A", "$")
+		reference, walker := regexp.MustCompile("^(?:"+expr+")"), NewWalker(expr)
+		for range 20 {
+			path := join("a", "b", "/", "A", "B", "")
+			isFree, cases := make([]bool, len(path)), []string{path}
+			for i := range path {
+				isFree[i] = path[i] != '/' && random.IntN(4) > 0
+				if isFree[i] {
+					for _, c := range cases {
+						cases = append(cases, c[:i]+string(c[i]^('a'-'A'))+c[i+1:])
+					}
+				}
+			}
+			want, steps := slices.DeleteFunc(cases, func(c string) bool { return !reference.MatchString(c) }), 1000
+			got := walker.Respell(path, isFree, &steps)
+			if !slices.Contains(want, got) && (got != "" || len(want) > 0) {
+				t.Fatalf("%s on %s with %v: got %q, want one of %q", expr, path, isFree, got, want)
+			}
+			if got != "" && got != path {
+				changes++
+			}
+		}
+	}
+	if changes < 500 {
+		t.Errorf("only %d paths have changed", changes)
 	}
 }

@@ -277,15 +277,47 @@ func TestAnotherSpellingBehindAStrippedPrefix(t *testing.T) {
 }
 
 func TestAnotherLetterCaseBesideSeveralPatterns(t *testing.T) {
-	guarded := `upstream: "x:1", policies: [` + onlyOffice + `]`
-	r := serveFile(t, `[{upstream: "x:1"},
-		{path: "/{org}/keys/{act}", path_type: Template, when: {methods: [DELETE]}, `+guarded+`},
-		{path: "/{org}/users/RESETall", path_type: Template, `+guarded+`},
-		{path: "/{org}/keys/resetAll", path_type: Template, `+guarded+`}]`)
-	assert.Equal(t, []int{403, 400, 400, 200}, r.statuses("/a/keys/resetAll", "/a/keys/resetall", "/a/KEYS/RESETALL", "/a/keys/List"))
+	const open, guarded = `upstream: "x:1"`, `upstream: "x:1", policies: [` + onlyOffice + `]`
+	const guardedDelete = guarded + ", when: {methods: [DELETE]}"
+	expr := func(path, rest string) string {
+		return fmt.Sprintf("{path: %q, path_type: RegexFirst, %s}, ", path, rest)
+	}
+	template := func(path, rest string) string {
+		return fmt.Sprintf("{path: %q, path_type: Template, %s}, ", path, rest)
+	}
+	for _, c := range []struct{ entries, disguised, open string }{
+		{
+			template("/", open) + template("/{org}/keys/{act}", guardedDelete) + template("/{org}/Keys/x/ResetAll", guarded) + template("/{org}/keys/resetAll", guarded),
+			"/a/keys/resetall /a/KEYS/RESETALL", "/a/keys/List",
+		},
+		{
+			expr("/[^/]+/keys/[^/]+$", guardedDelete) + expr("/[^/]+/keys/(get|set)Key$", guarded) + expr("/.*", open),
+			"/a/keys/getkey /a/keys/SETKEY", "/a/keys/putKey",
+		},
+		{
+			template("/users/{id}/edit", guardedDelete) + expr("/users/[a-z]+/edit", guarded) + expr("/.*", open),
+			"/users/ANN/edit", "/users/7/edit",
+		},
+		{
+			expr("/api/flags/[A-Z]{2}$", open) + expr("/api/(get|list)Items$", open) + expr("/api/wiki/[a-z]+$", open) +
+				expr("/(api|admin|me)/", guarded) + template("/scim/{v}/Users", guarded),
+			"", "/api/flags/DE /api/flags/ME /api/getItems /api/wiki/users",
+		},
+	} {
+		r := serveFile(t, "["+c.entries+"]")
+		for target := range strings.FieldsSeq(c.disguised) {
+			assert.Equal(t, []int{400}, r.statuses(target), target)
+		}
+		for target := range strings.FieldsSeq(c.open) {
+			assert.Equal(t, []int{200}, r.statuses(target), target)
+		}
+	}
+}
 
-	r = serveFile(t, `[{path: "/api/flags/[A-Z]{2}$", path_type: RegexFirst, upstream: "x:1"},
-		{path: "/api/(get|list)Items$", path_type: RegexFirst, upstream: "x:1"},
-		{path: "/(api|admin)/", path_type: RegexFirst, `+guarded+`}]`)
-	assert.Equal(t, []int{200, 200, 403}, r.statuses("/api/flags/DE", "/api/getItems", "/api/flags/de"))
+func TestALongPathHidesNoOtherLetterCase(t *testing.T) {
+	r := serveFile(t, `[{upstream: "x:1"}, {path: '/.*\.php$', path_type: RegexFirst, upstream: "x:1", policies: [`+onlyOffice+`]}]`)
+	for _, length := range []int{1 << 10, 1 << 13, 1 << 15} {
+		long := "/" + strings.Repeat("A", length)
+		assert.Equal(t, []int{400, 200}, r.statuses(long+".PHP", long+".PNG"), length)
+	}
 }

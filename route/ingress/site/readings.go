@@ -54,7 +54,7 @@ func (p *spellings) addAll(other *spellings) {
 	p.beginnings.AddAll(&other.beginnings)
 	for owner, paths := range other.worded {
 		for _, r := range paths.routes {
-			p.addWorded(owner, r.Value)
+			p.addWorded(owner, r)
 		}
 	}
 	if p.mixed == nil && other.mixed != nil {
@@ -86,6 +86,7 @@ type reading struct {
 	method  string // in capitals, or "" for the request's own
 	counted bool   // its path comes from spelling.Counted, and means something only to a route that counts
 	rare    bool   // it counts only for what the Service of the request protects
+	unknown bool   // it stands for readings that were too much work to find
 }
 
 // readings returns the other ways to read r, for which d is the decision, before and after its
@@ -146,10 +147,17 @@ func (r withMethod) Method() string { return r.method }
 
 func (p *spellings) appendReadings(list []reading, u *rewrite.URL, chosen *Route) []reading {
 	usual, rare := spelling.Readings(u.Path, p.reserved), spelling.RareReadings(u.Path)
-	for _, path := range slices.Concat(usual, rare) {
-		rare = p.appendCases(rare, path, chosen)
+	addCases := func(path string) {
+		var isComplete bool
+		rare, isComplete = p.appendCases(rare, path, chosen)
+		if !isComplete {
+			list = append(list, reading{unknown: true})
+		}
 	}
-	rare = p.appendCases(rare, u.Path, chosen)
+	for _, path := range slices.Concat(usual, rare) {
+		addCases(path)
+	}
+	addCases(u.Path)
 	list = p.appendVariants(list, u, usual, false)
 	if rare != nil {
 		list = p.appendVariants(list, u, rare, true)
@@ -158,7 +166,7 @@ func (p *spellings) appendReadings(list []reading, u *rewrite.URL, chosen *Route
 }
 
 // appendCases adds path in the letter case of the routes that have an owner in common with the chosen one.
-func (p *spellings) appendCases(list []string, path string, chosen *Route) []string {
+func (p *spellings) appendCases(list []string, path string, chosen *Route) (_ []string, isComplete bool) {
 	owners := func() []ingress.Target {
 		return append(chosen.exposedTargets(), ingress.Target{Namespace: chosen.Entry.Source.Namespace})
 	}
@@ -168,10 +176,13 @@ func (p *spellings) appendCases(list []string, path string, chosen *Route) []str
 			cached, _ = p.owners.LoadOrStore(chosen, owners())
 		}
 		for _, owner := range cached.([]ingress.Target) {
-			list = p.worded[owner].appendCases(list, path, chosen)
+			list, isComplete = p.worded[owner].appendCases(list, path, chosen)
+			if !isComplete {
+				return list, false
+			}
 		}
 	}
-	return p.beginnings.AppendReadings(list, path, chosen.path.Literal(), owners)
+	return p.beginnings.AppendReadings(list, path, chosen.path.Literal(), owners), true
 }
 
 // appendVariants adds some readings of the path of u, and those that the routes' own spellings make of them.
@@ -227,6 +238,9 @@ func (p *spellings) appendWithoutDotValues(readings []string, path string) []str
 // The error says that the reading is too long for an expression. The request then has to be refused,
 // as its plain spelling would be, or a client could pad a path to hide the route that it is for.
 func (s *Site) match(read reading, r *Request) (best *Route, err error) {
+	if read.unknown {
+		return nil, rewrite.ErrBudget
+	}
 	var from *Site // whose table has the first route
 	header := r.Header
 	if read.method != "" {

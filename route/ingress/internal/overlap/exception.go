@@ -35,15 +35,22 @@ func (q *Path) picksOut(p *Path) bool {
 	return !q.walker().MayBegin(beginning, p.folds) || q.walker().Spells(whole, p.folds)
 }
 
+// Respell is [regex.Walker.Respell] for p, which has to be a template or an expression.
+func (p *Path) Respell(path string, isFree []bool, steps *int) string {
+	return p.walker().Respell(path, isFree, steps)
+}
+
 func (p *Path) walker() *regex.Walker {
-	p.walk.Do(func() {
-		expr := p.Of.Path
-		if p.Of.Type == route.Template {
-			expr = templateExpression(expr)
-		}
-		p.walked = regex.NewWalker(expr)
-	})
+	p.walk.Do(func() { p.walked = regex.NewWalker(p.Expression()) })
 	return p.walked
+}
+
+// Expression returns p, which has to be a template or an expression, as that of a [route.Regex].
+func (p *Path) Expression() string {
+	if p.Of.Type == route.Template {
+		return templateExpression(p.Of.Path)
+	}
+	return p.Of.Path
 }
 
 // templateExpression returns an expression for the paths of a valid template.
