@@ -353,7 +353,8 @@ func TestHeavyApplyAtMaxLength(t *testing.T) {
 		{rewrite.ReplacePathText("/", "/bb"), most - 2, 0, nil},
 		{rewrite.ReplacePathText("/", "/bb"), most - 1, 0, rewrite.ErrTooLong},
 		{rewrite.StripPathSegments(1), most + 1, 0, nil},
-		{rewrite.RewritePath("(.*)", "/$1"), most, 0, rewrite.ErrBudget},
+		{rewrite.RewritePath("(.*)", "/$1"), most, 0, nil}, // it changes nothing, so no expression runs
+		{rewrite.RewritePath("(.*)a", "/$1"), most, 0, rewrite.ErrBudget},
 		{rewrite.AddQuery("b", ""), 1, most - 3, nil},
 		{rewrite.AddQuery("b", ""), 1, most - 2, rewrite.ErrTooLong},
 		{rewrite.AddQuery("b", ""), most + 1, 1, nil},
