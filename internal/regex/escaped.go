@@ -57,7 +57,7 @@ func (e *Expr) Escaped() (*Expr, error) {
 // That concerns only the address with which e begins, up to its first repeat. A later mark, as in ^/(.*),(.*),
 // divides the path, and a client escapes that mark where it is data.
 func (e *Expr) InBothSpellings() (*Expr, error) {
-	if !e.First().Slash {
+	if e.First().Other && !isAnchored(e.tree) {
 		return e, nil
 	}
 	isBehindRepeat := behindRepeats(e.text)
@@ -70,8 +70,8 @@ func (e *Expr) InBothSpellings() (*Expr, error) {
 	}))
 }
 
-// behindRepeats tells for each byte of a valid expression whether a repeat can have matched before it. In
-// (a+|b)c that holds for the c, and not for the b.
+// behindRepeats tells for each byte of a valid expression whether a repeat ends before it, other than in
+// another alternative. In (a+|b)c that holds for the c, and not for the b.
 func behindRepeats(text string) []bool {
 	type group struct{ atStart, inAnyAlternative bool }
 	open, isBehind := []group{{}}, false

@@ -42,7 +42,9 @@ func TestPunctuationMatchesAsItDoesInTheDecodedPath(t *testing.T) {
 func TestAMarkThatDividesThePathIsNotItsEscape(t *testing.T) {
 	assert.Zero(t, answerOf(t, "/C%2B%2B.pdf", redirect.Rule{Path: `^/(.*)\+(.*)$`, To: "/$1%20$2"}).Status)
 	assert.Zero(t, answerOf(t, "/a%2Cb", redirect.Rule{Path: `^/(.*|x),`, Status: 403}).Status)
-	assert.Zero(t, answerOf(t, "/a%3Bb", redirect.Rule{Path: `;`, Status: 403}).Status)
+	for _, expr := range []string{`;`, `.;`, `^/wp-admin|;`} {
+		assert.Zero(t, answerOf(t, "/a%3Bb", redirect.Rule{Path: expr, Status: 403}).Status, expr)
+	}
 	assert.Equal(t, "/q/7/a%2Cb", answerOf(t, "/%40p/7,a%2Cb", redirect.Rule{Path: `^/@p/(.*),(.*)$`, To: "/q/$1/$2"}).Location)
 }
 
