@@ -27,6 +27,10 @@ func ingressRouteText(routes string) string {
 		traefikServiceText("mirror", "mirroring: {name: app, port: 80}") +
 		traefikServiceText("nested", "weighted: {services: [{name: split, kind: TraefikService}]}") +
 		traefikServiceText("apart", "weighted: {services: [{name: other, port: 80}]}") +
+		traefikServiceText("far", "mirroring: {name: apart, kind: TraefikService}") +
+		traefikServiceText("spare", "failover: {service: {name: other}, fallback: {name: app}}") +
+		middlewareText("ring", "chain: {middlewares: [{name: back}, {name: login}]}") +
+		middlewareText("back", "chain: {middlewares: [{name: ring}]}") +
 		middlewareText("login", "basicAuth: {secret: users}") +
 		middlewareText("sso", "plugin: {oidc: {}}") +
 		middlewareText("strip", "stripPrefix: {prefixes: [/a]}") +
@@ -59,11 +63,24 @@ func TestAnIngressRouteThatGuardsAServedServiceGetsItsFilesRefused(t *testing.T)
 		route("login", "apart, kind: TraefikService"):            false,
 		route("login", "api@internal, kind: TraefikService"):     false,
 		route("login", "other") + ", " + route("strip", "app"):   false,
+
+		route("login", "far, kind: TraefikService"):                         false,
+		route("login", "spare, kind: TraefikService"):                       true,
+		route("login", "missing, kind: TraefikService"):                     true,
+		route("login", "default-split@kubernetescrd, kind: TraefikService"): true,
+		route("login", "default-apart@kubernetescrd, kind: TraefikService"): false,
+		route("login", "app, kind: service"):                                true,
+		route("back", "app"):                                                true,
 	} {
 		for _, open := range []string{openIngress, oldIngress, openRoute, proxyText("routes: [{services: [{name: app, port: 80}]}]")} {
 			s, _ := loadText(t, strings.Replace(open, "CLASS", "traefik", 1)+ingressRouteText(routes), nil)
 			assert.Equal(t, isRefused, s.Err() != nil, "%s\n%s", routes, open)
 		}
+	}
+	toSplit := strings.NewReplacer("CLASS", "traefik", "service: {name: app, port: {number: 80}}", "resource: {apiGroup: traefik.io, kind: TraefikService, name: split}")
+	for service, isRefused := range map[string]bool{"app": true, "split, kind: TraefikService": true, "other": false} {
+		s, _ := loadText(t, toSplit.Replace(openIngress)+ingressRouteText(route("login", service)), nil)
+		assert.Equal(t, isRefused, s.Err() != nil, "%s beside an Ingress to a TraefikService", service)
 	}
 	for _, handled := range []string{"IngressRoute", "staff", "IngressRoute/staff"} {
 		s, _ := loadText(t, openRoute+ingressRouteText(route("login", "app")), &dialects.Options{Handled: []string{handled}})
@@ -110,6 +127,8 @@ func TestAMisspelledNameOfAConfigMapWithAGuardGetsItsFilesRefused(t *testing.T) 
 		misspelled: true,
 		configMap("edge-ingress-ngnix-controller", guard):    true,
 		configMap("ingress-nginx-internal-controler", guard): true,
+		configMap("edge-ingressnginx-controller", guard):     true,
+		configMap("edge-ingress-nginx.controller", guard):    true,
 		configMap("nginx-configurations", guard):             true,
 
 		configMap("ingress-nginx-controler", "proxy-real-ip-cidr"): false,

@@ -7,7 +7,7 @@ import (
 	"bytes"
 	"cmp"
 	"errors"
-	"iter"
+	"path"
 	"regexp"
 	"slices"
 	"strings"
@@ -103,11 +103,15 @@ func (s *Set) isMisnamed(o *Object) bool {
 	return dialectOfName(o.Ref.Name) == "" && slices.ContainsFunc(controllers.All, func(c controllers.Controller) bool {
 		usual := strings.Fields(strings.ReplaceAll(strings.Join(c.ConfigMaps, " "), "*", ""))
 		usualWords := slices.Compact(slices.Sorted(strings.SplitSeq(strings.Join(usual, "-"), "-")))
-		words := strings.Split(o.Ref.Name, "-")
+		words := strings.Split(strings.ReplaceAll(o.Ref.Name, ".", "-"), "-")
 		for i, word := range words {
 			words[i] = cmp.Or(names.Mistyped(word, usualWords), word)
 		}
-		isSlip := dialectOfName(strings.Join(words, "-")) == c.Dialect || names.Mistyped(o.Ref.Name, usual) != ""
+		fits := func(pattern string) bool {
+			isMatch, _ := path.Match(names.Joined(pattern), strings.Join(words, ""))
+			return isMatch
+		}
+		isSlip := slices.ContainsFunc(c.ConfigMaps, fits) || names.Mistyped(o.Ref.Name, usual) != ""
 		return isSlip && !slices.ContainsFunc(s.configMaps, func(m *Object) bool { return m.configures(nil) == c.Dialect })
 	})
 }
@@ -117,7 +121,7 @@ func (s *Set) isMisnamed(o *Object) bool {
 func (s *Set) strayFilters() []Problem {
 	var found Set // s must not change once it has been read
 	forwards := func(r gateway.Rule) bool { return len(r.BackendRefs) > 0 }
-	verdicts := make(map[*Object]bool)
+	mayGuard := s.middlewareMayGuard()
 	for _, o := range s.objects {
 		route, _ := o.value.(*gateway.HTTPRoute)
 		if route == nil || !slices.ContainsFunc(route.Rules, forwards) {
@@ -125,7 +129,7 @@ func (s *Set) strayFilters() []Problem {
 		}
 		for i, rule := range route.Rules {
 			isBare := len(rule.Matches) == 0 && !forwards(rule)
-			if isBare && s.onlyGuards(o, i, verdicts) {
+			if isBare && o.onlyGuards(i, mayGuard) {
 				found.report(ingress.Warning, CodeField, o, o.root().Get("spec", "rules").Item(i), "this rule has neither matches nor backendRefs, so "+
 					"its filters guard no other rule: remove the dash that parts them from their rule, or write matches if it is meant to answer itself")
 			}
@@ -135,103 +139,19 @@ func (s *Set) strayFilters() []Problem {
 }
 
 // onlyGuards reports whether one of the filters of a rule of o may guard, and none answers the request.
-func (s *Set) onlyGuards(o *Object, rule int, verdicts map[*Object]bool) (guards bool) {
+func (o *Object) onlyGuards(rule int, mayGuard func(middleware ingress.ObjectRef) bool) (guards bool) {
 	for filter := range o.root().Get("spec", "rules").Item(rule).Get("filters").Items() {
 		ref := filter.Get("extensionRef")
 		switch kind := cmp.Or(ref.Get("kind"), filter.Get("type")).Text(); {
 		case kind == "RequestRedirect", kind == "DirectResponse", kind == "HTTPRouteFilter":
 			return false
 		case kind == "Middleware":
-			guards = guards || s.hasGuardAmong(o, slices.Values([]*document.Node{ref}), verdicts)
+			guards = guards || mayGuard(o.refTo("Middleware", ref))
 		case kind == "ExternalAuth", ref != nil:
 			guards = true
 		}
 	}
 	return guards
-}
-
-// bypassedIngressRoutes returns a problem for each route of an IngressRoute that may guard a Service of other routes.
-func (s *Set) bypassedIngressRoutes() []Problem {
-	var found Set // s must not change once it has been read
-	served, verdicts := sync.OnceValue(s.servedServices), make(map[*Object]bool)
-	for _, o := range s.unreadRoutes {
-		isServed := func(service *document.Node) bool {
-			return served()[o.refTo(cmp.Or(service.Get("kind").Text(), "Service"), service)]
-		}
-		for route := range o.root().Get("spec", "routes").Items() {
-			sharesService := slices.ContainsFunc(slices.Collect(route.Get("services").Items()), isServed)
-			for key, value := range route.Members() {
-				if sharesService && names.Mistyped(key.Text(), []string{"middlewares"}) != "" && s.hasGuardAmong(o, value.Items(), verdicts) {
-					found.report(ingress.Warning, CodeGuard, o, value, "this IngressRoute is not read, but may guard a Service that other routes serve: write it "+
-						"as an Ingress, or list IngressRoute/%.128s as handled if the proxy enforces its guard or those routes are meant to be open", o.Ref.Name)
-				}
-			}
-		}
-	}
-	return found.Problems
-}
-
-// servedServices returns the backends of the Ingresses, HTTPRoutes and HTTPProxies, and the TraefikServices that
-// may lead to one of them.
-func (s *Set) servedServices() map[ingress.ObjectRef]bool {
-	served := make(map[ingress.ObjectRef]bool)
-	for _, o := range s.objects {
-		o.eachField(func(_, name string, value *document.Node) {
-			namesBackends := name == "service" || name == "serviceName" || name == "services" || name == "backendRefs"
-			if namesBackends && slices.Contains(routeKinds, o.Ref.Kind) {
-				for _, service := range slices.AppendSeq([]*document.Node{value}, value.Items()) {
-					served[o.refTo("Service", service)] = true
-				}
-			}
-		})
-	}
-	for _, o := range s.objects {
-		if o.Ref.Kind == "TraefikService" && o.mayLeadTo(served) {
-			served[o.refTo("TraefikService", o.root().Get("metadata"))] = true
-		}
-	}
-	return served
-}
-
-// mayLeadTo reports whether a TraefikService names one of the Services, or a further TraefikService.
-func (o *Object) mayLeadTo(services map[ingress.ObjectRef]bool) (found bool) {
-	o.eachField(func(_, name string, value *document.Node) {
-		isBackend := func(ref *document.Node) bool {
-			return services[o.refTo("Service", ref)] || ref.Get("kind").Text() == "TraefikService"
-		}
-		switch name {
-		case "services":
-			found = found || slices.ContainsFunc(slices.Collect(value.Items()), isBackend)
-		case "mirroring":
-			found = found || isBackend(value)
-		}
-	})
-	return found
-}
-
-// hasGuardAmong reports whether refs, in o, lead to a Middleware that is missing, or has a guard or a plugin.
-// verdicts caches that for each Middleware.
-func (s *Set) hasGuardAmong(o *Object, refs iter.Seq[*document.Node], verdicts map[*Object]bool) bool {
-	return slices.ContainsFunc(slices.Collect(refs), func(ref *document.Node) bool {
-		m := s.Find(o.refTo("Middleware", ref))
-		if id, isQualified := strings.CutSuffix(ref.Get("name").Text(), "@kubernetescrd"); isQualified {
-			m = s.Find(s.traefikIDs[id])
-		}
-		if m == nil {
-			return true
-		}
-		if _, isKnown := verdicts[m]; !isKnown {
-			verdicts[m] = false // a chain may lead back to itself
-			spec := m.root().Get("spec")
-			verdicts[m] = m.mentionsGuard() || spec.Get("plugin") != nil || s.hasGuardAmong(m, spec.Get("chain", "middlewares").Items(), verdicts)
-		}
-		return verdicts[m]
-	})
-}
-
-// refTo returns the object that n, a name or a reference in o, stands for.
-func (o *Object) refTo(kind string, n *document.Node) ingress.ObjectRef {
-	return ingress.ObjectRef{Kind: kind, Namespace: cmp.Or(n.Get("namespace").Text(), o.Ref.Namespace), Name: cmp.Or(n.Get("name").Text(), n.Text())}
 }
 
 // noteLostGuards adds to s.losingGuards those problems of o, from the given index on, that may have lost a guard.
