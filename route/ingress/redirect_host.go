@@ -30,8 +30,8 @@ func endHost(location, outline string) (string, error) {
 
 	// As in https://shop.$1/ and https://shop.example:$1/, the template asks a capture to end the host.
 	isLeftOpen := written == "" || strings.ContainsAny(written[len(written)-1:], ".:-")
-	// As in http://node$1/, a capture completes a name that has no domain.
-	isOneLabel := !strings.ContainsAny(host, ".@")
+	// As in http://node$1/, a capture completes a name that has neither a domain nor a port.
+	isOneLabel := !strings.ContainsAny(host, ".@:")
 	switch {
 	case isLeftOpen:
 	case len(host) > len(written) && !isOneLabel:

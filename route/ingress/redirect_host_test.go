@@ -34,6 +34,9 @@ func TestThePathDoesNotChooseTheDomainOfARedirect(t *testing.T) {
 		{origin + `/(de|fr)$`, "https://shop.$1/", "/de", "https://shop.de/"},
 		{origin + `/wiki`, "https://wiki.example:443", "/wiki2", "https://wiki.example:443/2"},
 		{origin + `/(.*)`, "https://new.example:8443$1", "/2024/post", "https://new.example:8443/2024/post"},
+		{origin + `/wiki`, "https://[2001:db8::1]:443", "/wiki2", "https://[2001:db8::1]:443/2"},
+		{origin + `/(.*)`, "http://localhost:8080$1", "/2024/post", "http://localhost:8080/2024/post"},
+		{origin + `/wiki(.*)`, "http://wiki$1", "/wiki:81", "http://wiki/:81"},
 		{origin + `/(\d+)$`, "http://node$1/", "/7", "http://node7/"},
 		{origin + `/(.*)`, "/web/https://a.example$1", "/b", "/web/https://a.exampleb"},
 	} {
