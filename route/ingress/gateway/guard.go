@@ -142,7 +142,8 @@ func (r *HTTPRoute) keepGuardFilters(data []byte) {
 // markHarmlessFilters judges the filters that have been indented below the matches. rule is their rule's JSON.
 func markHarmlessFilters(matches []Match, rule jsonread.Value) {
 	mayGuard := func(filter jsonread.Value) bool {
-		return !slices.ContainsFunc(filterTypes, func(t filterType) bool { return t.name == filter.Get("type").Text() })
+		isKnown := slices.ContainsFunc(filterTypes, func(t filterType) bool { return t.name == filter.Get("type").Text() })
+		return !isKnown || filter.Get("extensionRef").Exists()
 	}
 	raw := rule.Get("matches").Items()
 	for i := range min(len(matches), len(raw)) {

@@ -14,20 +14,20 @@ func TestAMisspelledOrMisplacedFilterClosesItsRule(t *testing.T) {
 		backends = `"backendRefs": [{"name": "web", "port": 80}]`
 	)
 	for rule, isClosed := range map[string]bool{
-		admin + `, "filter": ` + login + `, ` + backends:                                               true,
-		admin + `, "fitlers": ` + login + `, ` + backends:                                              true,
-		admin + `, "extensionRef": {"name": "staff"}, ` + backends:                                     true,
-		admin + `, "backendRefs": [{"name": "web", "port": 80, "filter": ` + login + `}]`:              true,
-		`"matches": [{"path": {"value": "/admin"}, "filters": ` + login + `}], ` + backends:            true,
-		`"matches": [{"path": {"value": "/admin"}, "filters": [{"type": "CORS"}]}], ` + backends:       false,
-		`"matches": [{"path": {"value": "/admin"}, "filters": [7, {"type": 7}]}], ` + backends:         true,
-		`"matches": [{"path": {"value": "/admin"}, "filter": ` + login + `}], ` + backends:             true,
-		`"matches": [{"path": {"value": "/admin", "filters": ` + login + `}}], ` + backends:            true,
-		`"matches": [{"path": {"value": "/admin"}, "filters": {"type": "ExtensionRef"}}], ` + backends: true,
-		`"matches": [{"path": {"value": "/admin"}, "filters": [{"extensionRef": {}}]}], ` + backends:   true,
-		`"matches": [{"path": {"value": "/admin"}, "extensionRef": {"name": "staff"}}], ` + backends:   true,
-		admin + `, "fieldOfANewerAPI": 1, ` + backends:                                                 false,
-		admin + `, "timeouts": {"idle": "1s"}, ` + backends:                                            false,
+		admin + `, "filter": ` + login + `, ` + backends:                                                             true,
+		admin + `, "fitlers": ` + login + `, ` + backends:                                                            true,
+		admin + `, "extensionRef": {"name": "staff"}, ` + backends:                                                   true,
+		admin + `, "backendRefs": [{"name": "web", "port": 80, "filter": ` + login + `}]`:                            true,
+		`"matches": [{"path": {"value": "/admin"}, "filters": ` + login + `}], ` + backends:                          true,
+		`"matches": [{"path": {"value": "/admin"}, "filters": [{"type": "CORS"}]}], ` + backends:                     false,
+		`"matches": [{"path": {"value": "/admin"}, "filters": [7, {"type": 7}]}], ` + backends:                       true,
+		`"matches": [{"path": {"value": "/admin"}, "filter": ` + login + `}], ` + backends:                           true,
+		`"matches": [{"path": {"value": "/admin", "filters": ` + login + `}}], ` + backends:                          true,
+		`"matches": [{"path": {"value": "/admin"}, "filters": {"type": "ExtensionRef"}}], ` + backends:               true,
+		`"matches": [{"path": {"value": "/admin"}, "filters": [{"type": "CORS", "extensionRef": {}}]}], ` + backends: true,
+		`"matches": [{"path": {"value": "/admin"}, "extensionRef": {"name": "staff"}}], ` + backends:                 true,
+		admin + `, "fieldOfANewerAPI": 1, ` + backends:                                                               false,
+		admin + `, "timeouts": {"idle": "1s"}, ` + backends:                                                          false,
 	} {
 		got := result(decode(t, "web", `{"rules": [{`+rule+`}, {`+backends+`}]}`))
 		for path, want := range map[string]bool{"/admin": isClosed, "/shop": false} {
