@@ -169,7 +169,8 @@ func cutsName(key string) bool {
 		kind, _, _ := strings.Cut(strings.ToLower(variable), "_")
 		isNamedByUser := kind == "http" || kind == "cookie" || kind == "arg"
 		after := strings.TrimLeftFunc(variable, func(r rune) bool { return r == '_' || isAlnum(byte(r)) })
-		if isNamedByUser && strings.TrimRight(after, "-.") != "" && (after[0] == '-' || after[0] == '.') {
+		behindMarks := strings.TrimLeft(after, "-.")
+		if isNamedByUser && behindMarks != after && behindMarks != "" && isAlnum(behindMarks[0]) {
 			return true
 		}
 	}

@@ -285,7 +285,7 @@ func TestAKeyWithAHyphenInTheNameOfAHeaderIsRefused(t *testing.T) {
 	for key, isRefused := range map[string]bool{
 		"$http_x-user-id": true, "a$cookie_session-id": true, "$cookie_connect.sid": true, "$HTTP_X-User": true,
 		"$http_x_user_id": false, "check-out$cookie_id": false, "$cookie_id-$remote_addr": false, "$remote_addr-a": false, "$cookie_uid:exp-1": false,
-		"$cookie_id--$remote_addr": false,
+		"$cookie_id--$remote_addr": false, "$cookie_id-:$remote_addr": false,
 	} {
 		_, _, err := split.AppendNginx(nil, nil, &split.NginxOptions{Key: key})
 		if errors.Is(err, split.ErrNginxName) != isRefused {
