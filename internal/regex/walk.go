@@ -87,32 +87,39 @@ func (w *Walker) walk(text string, fold bool, from, to int) bool {
 
 // Respell returns path in a letter case in which the expression matches it, or "" if there is none: for
 // /[^/]+/(get|set)Key, /Ann/GETKEY becomes /Ann/getKey. It changes only letters that are marked as free, and prefers
-// their own case. Each step is taken from steps, and the result means nothing once that is negative.
+// their own case. It writes a capital only for a literal one, or else /[A-Z]+ would claim every ordinary path.
+// Each step is taken from steps, and the result means nothing once that is negative.
 func (w *Walker) Respell(path string, isFree []bool, steps *int) string {
 	type place struct{ pc, pos uint32 }
 	visited, text := make(map[place]bool), []byte(path)
 	var matchesFrom func(pc, pos uint32) bool
 	matchesFrom = func(pc, pos uint32) bool {
 		*steps--
-		if *steps < 0 || visited[place{pc, pos}] {
+		if *steps < 0 {
 			return false
 		}
-		visited[place{pc, pos}] = true
-		in, atEnd := &w.prog.Inst[pc], int(pos) == len(path)
+		in := &w.prog.Inst[pc]
 		switch in.Op {
 		case syntax.InstFail, syntax.InstMatch:
 			return in.Op == syntax.InstMatch
 		case syntax.InstAlt, syntax.InstAltMatch:
-			return matchesFrom(in.Out, pos) || matchesFrom(in.Arg, pos)
+			isNew := !visited[place{pc, pos}]
+			visited[place{pc, pos}] = true
+			return isNew && (matchesFrom(in.Out, pos) || matchesFrom(in.Arg, pos))
 		case syntax.InstCapture, syntax.InstNop:
 			return matchesFrom(in.Out, pos)
 		case syntax.InstEmptyWidth:
 			return in.MatchEmptyWidth(runeAt(path, int(pos)-1), runeAt(path, int(pos))) && matchesFrom(in.Out, pos)
 		}
-		if atEnd || !takes(in, rune(path[pos]), isFree[pos]) || !matchesFrom(in.Out, pos+1) {
+		if int(pos) == len(path) {
 			return false
 		}
-		if !in.MatchRune(rune(path[pos])) {
+		c := rune(path[pos])
+		mayChange := isFree[pos] && (unicode.IsUpper(c) || isWritten(in, c))
+		if !takes(in, c, mayChange) || !matchesFrom(in.Out, pos+1) {
+			return false
+		}
+		if !in.MatchRune(c) {
 			text[pos] ^= 'a' - 'A'
 		}
 		return true

@@ -62,7 +62,7 @@ func TestRespellFindsAMatchingCaseWheneverThereIsOne(t *testing.T) {
 	}
 	changes := 0
 	for range 1000 {
-		expr := join("a", "B", "/", "", "[^/]+", "[a-z]*", "[^a]", ".*", "(a|B/)", "(?i:A)", "(/|$)", `\b`, "(a|)+", "|/A", "$")
+		expr := join("a", "B", "/", "", "[^/]+", "[a-z]*", "[^A]", ".*", "(a|B/)", "(?i:A)", "(/|$)", `\b`, "(a|)+", "|/A", "$")
 		reference, walker := regexp.MustCompile("^(?:"+expr+")"), NewWalker(expr)
 		for range 20 {
 			path := join("a", "b", "/", "A", "B", "")

@@ -256,7 +256,7 @@ var importRules = []importRule{
 	{
 		pkg: "route/ingress/site",
 		module: []string{
-			"internal/cause", "internal/hostname", "internal/inspect", "internal/inspect/iningress", "internal/inspect/inrewrite",
+			"internal/automata", "internal/cause", "internal/hostname", "internal/inspect", "internal/inspect/iningress", "internal/inspect/inrewrite",
 			"internal/ingress/networks", "internal/pathtemplate", "internal/regex", "internal/slip", "internal/token", "internal/ingress/variable",
 			"rewrite", "route", "route/ingress", "route/ingress/policy", "split",
 			"route/ingress/internal/advice", "route/ingress/internal/browser", "route/ingress/internal/enforcers", "route/ingress/internal/judge",

@@ -303,6 +303,11 @@ func TestAnotherLetterCaseBesideSeveralPatterns(t *testing.T) {
 				expr("/(api|admin|me)/", guarded) + template("/scim/{v}/Users", guarded),
 			"", "/api/flags/DE /api/flags/ME /api/getItems /api/wiki/users",
 		},
+		{
+			expr("/[A-Z]{2}/report$", guarded) + expr("/(Admin|[A-Z]{3,})(/|$)", guarded) + expr("/.*", open),
+			"/DE/REPORT /admin", "/de/report /about",
+		},
+		{template("/", open) + template("/{v}.json/raw/{id}", guarded), "/..json/RAW/1", "/a.json/other"},
 	} {
 		r := serveFile(t, "["+c.entries+"]")
 		for target := range strings.FieldsSeq(c.disguised) {

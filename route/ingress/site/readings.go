@@ -154,7 +154,7 @@ func (p *spellings) appendReadings(list []reading, u *rewrite.URL, chosen *Route
 			list = append(list, reading{unknown: true})
 		}
 	}
-	for _, path := range slices.Concat(usual, rare) {
+	for _, path := range p.appendWithoutDotValues(slices.Concat(usual, rare), u.Path) {
 		addCases(path)
 	}
 	addCases(u.Path)

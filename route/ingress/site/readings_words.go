@@ -17,9 +17,12 @@ import (
 	"github.com/readdress/readdress/route/ingress/internal/spelling"
 )
 
+// These bound the work of finding the other letter cases of one path. The filter leaves few paths to respell, and
+// those are nearly always disguised, so that little is lost by refusing a long one.
 const (
-	maxCaseSteps = 1 << 16 // bounds the work of finding the other letter cases of one path
-	bytesPerStep = 16      // of a lookup, which is much faster than a step of Respell
+	maxFilterSteps = 1 << 16
+	maxCaseSteps   = 1 << 13
+	bytesPerStep   = 16 // of a lookup, which is much faster than a step of Respell
 )
 
 // wordedPaths are the templates and expressions with words behind their literal beginning, as in /users/{id}/edit.
@@ -54,7 +57,8 @@ func (p *spellings) addWorded(owner ingress.Target, r *Route) {
 		return
 	}
 	w.routes, w.hasPath[path] = append(w.routes, r), true
-	w.hasCapitals = w.hasCapitals || written != strings.ToLower(written)
+	words := strings.Join(wordsOf(written), "")
+	w.hasCapitals = w.hasCapitals || words != strings.ToLower(words)
 	w.filter = sync.OnceValue(w.buildFilter)
 	p.worded[owner] = w
 }
@@ -76,7 +80,7 @@ func (w *wordedPaths) appendCases(list []string, path string, chosen *Route) (_ 
 	if w == nil || !w.hasCapitals && !strings.ContainsAny(path, "%ABCDEFGHIJKLMNOPQRSTUVWXYZ") {
 		return list, true
 	}
-	steps, pass := maxCaseSteps, automata.Pass{Before: len(w.routes), Thorough: true, Steps: maxCaseSteps}
+	steps, pass := maxCaseSteps, automata.Pass{Before: len(w.routes), Thorough: true, Steps: maxFilterSteps}
 	var normal string
 	var isFree []bool
 	w.filter().Candidates(path, &pass, func(i int) bool {
