@@ -64,13 +64,15 @@ func TestAnIngressRouteThatGuardsAServedServiceGetsItsFilesRefused(t *testing.T)
 		route("login", "api@internal, kind: TraefikService"):     false,
 		route("login", "other") + ", " + route("strip", "app"):   false,
 
-		route("login", "far, kind: TraefikService"):                         false,
-		route("login", "spare, kind: TraefikService"):                       true,
-		route("login", "missing, kind: TraefikService"):                     true,
-		route("login", "default-split@kubernetescrd, kind: TraefikService"): true,
-		route("login", "default-apart@kubernetescrd, kind: TraefikService"): false,
-		route("login", "app, kind: service"):                                true,
-		route("back", "app"):                                                true,
+		route("login", "far, kind: TraefikService"):                 false,
+		route("login", "spare, kind: TraefikService"):               true,
+		route("login", "missing, kind: TraefikService"):             true,
+		route("login", "split@kubernetescrd, kind: TraefikService"): true,
+		route("login", "apart@kubernetescrd, kind: TraefikService"): false,
+		route("login", "app, kind: service"):                        true,
+		"{middlewares: [{nmae: login}], services: [{name: app}]}":   true,
+		"{middlewares: null, services: [{name: app}]}":              false,
+		route("back", "app"):                                        true,
 	} {
 		for _, open := range []string{openIngress, oldIngress, openRoute, proxyText("routes: [{services: [{name: app, port: 80}]}]")} {
 			s, _ := loadText(t, strings.Replace(open, "CLASS", "traefik", 1)+ingressRouteText(routes), nil)

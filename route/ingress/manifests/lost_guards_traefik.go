@@ -41,7 +41,8 @@ func (s *Set) backendMayBeServed() func(ingress.ObjectRef) bool {
 	served, backends := make(map[ingress.ObjectRef]bool), make(links)
 	for _, o := range s.objects {
 		if o.Ref.Kind == "TraefikService" {
-			backends[traefikRef(o.Ref)] = o.backends()
+			ref := traefikRef(o.Ref)
+			backends[ref] = append(backends[ref], o.backends()...)
 		} else if slices.Contains(routeKinds, o.Ref.Kind) {
 			for _, ref := range o.backends() {
 				served[ref] = true
@@ -86,10 +87,11 @@ func (o *Object) backends() (refs []ingress.ObjectRef) {
 
 // refsTo is refTo for a list, or for a single item in its place.
 func (o *Object) refsTo(kind string, n *document.Node) (refs []ingress.ObjectRef) {
-	for _, item := range slices.AppendSeq([]*document.Node{n}, n.Items()) {
-		if cmp.Or(item.Get("name").Text(), item.Text()) != "" {
-			refs = append(refs, o.refTo(kind, item))
-		}
+	if n.Kind() != document.List && n.Kind() != document.Null {
+		refs = append(refs, o.refTo(kind, n))
+	}
+	for item := range n.Items() {
+		refs = append(refs, o.refTo(kind, item))
 	}
 	return refs
 }
@@ -99,8 +101,11 @@ func (o *Object) refsTo(kind string, n *document.Node) (refs []ingress.ObjectRef
 func (o *Object) refTo(kind string, n *document.Node) ingress.ObjectRef {
 	kind = cmp.Or(names.Mistyped(n.Get("kind").Text(), []string{"TraefikService"}), kind)
 	ref := ingress.ObjectRef{Kind: kind, Namespace: cmp.Or(n.Get("namespace").Text(), o.Ref.Namespace), Name: cmp.Or(n.Get("name").Text(), n.Text())}
-	if kind == "Service" {
+	switch kind {
+	case "Service":
 		return ref
+	case "TraefikService": // unlike that of a Middleware, its name is no ID with this suffix
+		ref.Name = strings.TrimSuffix(ref.Name, "@kubernetescrd")
 	}
 	return traefikRef(ref)
 }
