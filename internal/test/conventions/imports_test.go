@@ -257,7 +257,7 @@ var importRules = []importRule{
 		pkg: "route/ingress/site",
 		module: []string{
 			"internal/automata", "internal/cause", "internal/hostname", "internal/inspect", "internal/inspect/iningress", "internal/inspect/inrewrite",
-			"internal/ingress/networks", "internal/pathtemplate", "internal/regex", "internal/slip", "internal/token", "internal/ingress/variable",
+			"internal/ingress/networks", "internal/regex", "internal/slip", "internal/token", "internal/ingress/variable",
 			"rewrite", "route", "route/ingress", "route/ingress/policy", "split",
 			"route/ingress/internal/advice", "route/ingress/internal/browser", "route/ingress/internal/enforcers", "route/ingress/internal/judge",
 			"route/ingress/internal/overlap", "route/ingress/internal/spelling",
