@@ -128,6 +128,7 @@ func (d *Decision) Response() *ingress.Response {
 // An unusual spelling of an open path, such as //cart, is refused only in these cases:
 //
 //   - The plain spelling would be refused, because it is too long for a regular expression.
+//   - It has several kilobytes, and may match a guarded or limited template or expression in another letter case.
 //   - It would reach a Service that has a guarded path, while the plain spelling goes to another
 //     backend. An escaped slash in a parameter is usually exempt.
 //   - The plain spelling has no route or a fixed response under this host, and another host guards it for

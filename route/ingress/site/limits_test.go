@@ -4,6 +4,7 @@ package site_test
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -81,4 +82,14 @@ func TestCapitalsBesideAGuardDoNotAllocate(t *testing.T) {
 		{Pattern: route.Pattern{Path: "/(debug|metrics)", Type: route.RegexFirst}, Response: refusal}}, nil)
 	w, r := new(worker), request(t, "http://h/Cart/A.PNG", nil)
 	assert.Zero(t, testing.AllocsPerRun(100, func() { w.handle(s, r) }))
+}
+
+func TestAPathThatIsTooLongToRespellIsRefusedWithThatCause(t *testing.T) {
+	scripts := route.Pattern{Path: `/.*\.php$`, Type: route.RegexFirst}
+	s, _ := site.New([]ingress.Entry{{Backends: to("app")}, {Pattern: scripts, Response: &ingress.Response{Status: 403}}}, nil)
+	var d site.Decision
+	s.Decide(&d, request(t, "http://h/"+strings.Repeat("A", 1<<13)+".PHP", nil), nil)
+	assert.Equal(t, 400, d.Status)
+	assert.ErrorIs(t, d.Err, rewrite.ErrRefused)
+	assert.ErrorContains(t, d.Err, "in another letter case")
 }

@@ -239,7 +239,7 @@ func (p *spellings) appendWithoutDotValues(readings []string, path string) []str
 // as its plain spelling would be, or a client could pad a path to hide the route that it is for.
 func (s *Site) match(read reading, r *Request) (best *Route, err error) {
 	if read.unknown {
-		return nil, rewrite.ErrBudget
+		return nil, errTooLongToRespell
 	}
 	var from *Site // whose table has the first route
 	header := r.Header

@@ -4,6 +4,7 @@ package site
 
 import (
 	"cmp"
+	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -11,6 +12,7 @@ import (
 
 	"github.com/readdress/readdress/internal/automata"
 	"github.com/readdress/readdress/internal/regex"
+	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/internal/overlap"
@@ -24,6 +26,9 @@ const (
 	maxCaseSteps   = 1 << 13
 	bytesPerStep   = 16 // of a lookup, which is much faster than a step of Respell
 )
+
+// errTooLongToRespell is not [rewrite.ErrBudget], because no option raises these bounds.
+var errTooLongToRespell = fmt.Errorf("site: the path is too long to be compared with the guarded and limited paths in another letter case: %w", rewrite.ErrRefused)
 
 // wordedPaths are the templates and expressions with words behind their literal beginning, as in /users/{id}/edit.
 type wordedPaths struct {
