@@ -4,7 +4,7 @@ go 1.26.0
 
 require (
 	github.com/caddyserver/caddy/v2 v2.11.9
-	github.com/readdress/readdress v0.0.0-20270106060103-eb9eef80f5ef
+	github.com/readdress/readdress v0.0.0-20270106064520-5f61e4263f2f
 	github.com/stretchr/testify v1.12.1
 )
 

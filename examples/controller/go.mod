@@ -4,7 +4,7 @@ go 1.26.0
 
 require (
 	github.com/prometheus/client_golang v1.23.2
-	github.com/readdress/readdress v0.0.0-20270106060103-eb9eef80f5ef
+	github.com/readdress/readdress v0.0.0-20270106064520-5f61e4263f2f
 	github.com/stretchr/testify v1.12.1
 	golang.org/x/sync v0.25.0
 	k8s.io/client-go v0.36.6

@@ -21,7 +21,7 @@ require (
 	github.com/prometheus/client_model v0.6.2 // indirect
 	github.com/prometheus/common v0.67.5 // indirect
 	github.com/prometheus/procfs v0.20.1 // indirect
-	github.com/readdress/readdress v0.0.0-20270106060103-eb9eef80f5ef // indirect
+	github.com/readdress/readdress v0.0.0-20270106064520-5f61e4263f2f // indirect
 	github.com/tg123/go-htpasswd v1.2.5 // indirect
 	golang.org/x/crypto v0.60.0 // indirect
 	golang.org/x/sync v0.25.0 // indirect
