@@ -22,8 +22,8 @@ jobs:
       matrix:
         include:
           - name: test # without steps, .ci/run runs all that a change has to pass
-          - name: newest-go
-            steps: newest-go
+          - name: candidate-go
+            steps: candidate-go
           - name: bench
             steps: bench benchmarks proxies
           - name: poison
@@ -32,15 +32,15 @@ jobs:
             steps: apps
     # .ci/run installs Debian's servers and browser, for which it has to be root on Debian.
     container:
-      image: golang:1.26-bookworm
+      image: golang:1.27-bookworm
       options: --init --shm-size 1g
     env:
       GOCACHE: /cache/build
       GOMODCACHE: /cache/modules
       STATICCHECK_CACHE: /cache/staticcheck
-      READDRESS_CANDIDATE_GO: go1.28rc1 # for the step newest-go
+      READDRESS_CANDIDATE_GO: go1.28rc1 # for the step candidate-go
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0 # the newest release is compared with this one
           persist-credentials: false
@@ -50,14 +50,14 @@ jobs:
         id: go
         run: echo "version=$(go env GOVERSION)" >>"$GITHUB_OUTPUT"
       # Most of the compiled code is that of dependencies, so a cache lasts until they change.
-      - uses: actions/cache@v5
+      - uses: actions/cache@v6
         with:
           path: /cache
           key: ${{ matrix.name }}-${{ steps.go.outputs.version }}-${{ hashFiles('**/go.sum', '.ci/run') }}
           restore-keys: ${{ matrix.name }}-${{ steps.go.outputs.version }}-
-      - uses: actions/setup-node@v5
+      - uses: actions/setup-node@v7
         with:
-          node-version: 20
+          node-version: 26
       - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
@@ -71,11 +71,11 @@ jobs:
       matrix:
         os: [macos-latest, windows-latest]
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/setup-go@v6
+      - uses: actions/setup-go@v7
         with:
-          go-version: "1.26"
+          go-version: "1.27"
           check-latest: true
       - run: go test ./rewrite/... ./route ./route/routehttp ./split ./annotation ./visibility

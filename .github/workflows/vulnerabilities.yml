@@ -26,11 +26,11 @@ jobs:
       matrix:
         module: [., examples/caddy, examples/controller] # the ones that users install
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0 # the nested modules require an earlier commit of the library
           persist-credentials: false
-      - uses: actions/setup-go@v6
+      - uses: actions/setup-go@v7
         with:
           go-version: stable # an older Go stops getting fixes
           check-latest: true

@@ -140,7 +140,7 @@ func (p *push) service(plane visibility.DataPlane, namespace string) *model.Serv
 		proxy.Type = model.Router
 	}
 	proxy.SetSidecarScope(p.context)
-	return p.context.ServiceForHostname(proxy, sharedHost)
+	return proxy.SidecarScope.GetService(sharedHost)
 }
 
 // gives returns the Ref of that service, the zero Ref if there is none.

@@ -9,13 +9,10 @@ import (
 	"net/http"
 	"net/url"
 	"runtime/debug"
-	"strings"
 	"testing"
 
 	gingzip "github.com/gin-contrib/gzip"
 	"github.com/gin-gonic/gin"
-	"github.com/labstack/echo/v4"
-	"github.com/labstack/echo/v4/middleware"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
@@ -145,21 +142,6 @@ func TestRemedyForTheGzipOfGin(t *testing.T) {
 	group.GET("/own", gin.WrapF(sendBook))
 	group.GET("/inside", gin.WrapH(proxy))
 	group.GET("/unasked", gin.WrapH(withoutAcceptEncoding(proxy)))
-	checkGzip(t, router)
-}
-
-func TestRemedyForTheGzipOfEcho(t *testing.T) {
-	proxy, e := proxyTo(t, sendCompressedBook), echo.New()
-	isProxied := func(c echo.Context) bool { return strings.HasPrefix(c.Path(), "/app/") }
-	e.Use(middleware.GzipWithConfig(middleware.GzipConfig{Skipper: isProxied}))
-	e.GET("/app/*", echo.WrapHandler(proxy))
-	e.GET("/own", echo.WrapHandler(http.HandlerFunc(sendBook)))
-	e.GET("/inside", echo.WrapHandler(proxy))
-	e.GET("/unasked", echo.WrapHandler(withoutAcceptEncoding(proxy)))
-	checkGzip(t, e)
-}
-
-func checkGzip(t *testing.T, router http.Handler) {
 	for path, want := range map[string]bool{"/app/book": true, "/own": true, "/inside": false, "/unasked": false} {
 		assert.Equal(t, want, hasCompressedBook(t, router, path), path)
 	}

@@ -3,7 +3,7 @@ package routers_test
 import (
 	"net/http"
 
-	"github.com/labstack/echo/v4"
+	"github.com/labstack/echo/v5"
 
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritehttp"
@@ -12,13 +12,12 @@ import (
 
 func newEcho() *echo.Echo {
 	e := echo.New()
-	e.GET("/files/:name", func(c echo.Context) error { return c.String(http.StatusOK, "file "+c.Param("name")) })
-	e.GET("/old", func(c echo.Context) error { return c.Redirect(http.StatusFound, "/files/new") })
+	e.GET("/files/:name", func(c *echo.Context) error { return c.String(http.StatusOK, "file "+c.Param("name")) })
+	e.GET("/old", func(c *echo.Context) error { return c.Redirect(http.StatusFound, "/files/new") })
 	e.GET("/*", echo.WrapHandler(http.HandlerFunc(rewritetest.Echo)))
 	return e
 }
 
-// Wrap the whole instance. In Pre, a Mount would rewrite a copy of the request, and echo would route the original.
 func Example_echo() {
 	handler := rewritehttp.Mount("/api", newEcho())
 
@@ -29,11 +28,11 @@ func Example_echo() {
 	// 302 /api/files/new
 }
 
-// rewritingEcho changes the request in place, which works in Pre. It maps nothing back.
+// rewritingEcho changes the request in place, before echo routes it. It maps nothing back.
 func rewritingEcho(program *rewrite.Program) http.Handler {
 	e := newEcho()
 	e.Pre(func(next echo.HandlerFunc) echo.HandlerFunc {
-		return func(c echo.Context) error {
+		return func(c *echo.Context) error {
 			_, err := rewritehttp.Rewrite(program, rewrite.AfterLocation, nil, c.Request())
 			if err != nil {
 				return echo.NewHTTPError(http.StatusBadRequest, err.Error())

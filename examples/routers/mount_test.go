@@ -12,8 +12,8 @@ import (
 	"github.com/gin-gonic/gin"
 	"github.com/go-chi/chi/v5"
 	chimiddleware "github.com/go-chi/chi/v5/middleware"
-	"github.com/labstack/echo/v4"
-	echomiddleware "github.com/labstack/echo/v4/middleware"
+	"github.com/labstack/echo/v5"
+	echomiddleware "github.com/labstack/echo/v5/middleware"
 
 	"github.com/readdress/readdress/internal/test/mounttest"
 )
@@ -77,12 +77,12 @@ func TestMountedEcho(t *testing.T) {
 	for path, handler := range mounttest.Handlers() {
 		e.Any(path, echo.WrapHandler(handler))
 	}
-	e.GET("/users/:id", func(c echo.Context) error { return c.String(http.StatusOK, "user "+c.Param("id")+" "+c.Path()) })
-	e.GET("/docs", func(c echo.Context) error { return c.Redirect(http.StatusMovedPermanently, "/docs/") })
-	e.GET("/redirect", func(c echo.Context) error { return c.Redirect(http.StatusFound, "/login?next=1#form") })
-	e.GET("/stream", func(c echo.Context) error {
+	e.GET("/users/:id", func(c *echo.Context) error { return c.String(http.StatusOK, "user "+c.Param("id")+" "+c.Path()) })
+	e.GET("/docs", func(c *echo.Context) error { return c.Redirect(http.StatusMovedPermanently, "/docs/") })
+	e.GET("/redirect", func(c *echo.Context) error { return c.Redirect(http.StatusFound, "/login?next=1#form") })
+	e.GET("/stream", func(c *echo.Context) error {
 		fmt.Fprintln(c.Response(), "data: 1")
-		c.Response().Flush()
+		http.NewResponseController(c.Response()).Flush()
 		<-c.Request().Context().Done()
 		return nil
 	})
@@ -104,8 +104,8 @@ func TestMountedProfilerOfChi(t *testing.T) {
 
 func TestMountedRedirectsOfEcho(t *testing.T) {
 	e := newEcho()
-	e.Pre(echomiddleware.RemoveTrailingSlashWithConfig(echomiddleware.TrailingSlashConfig{RedirectCode: http.StatusMovedPermanently}))
-	e.GET("/secure", echo.NotFoundHandler, echomiddleware.HTTPSRedirect())
+	e.Pre(echomiddleware.RemoveTrailingSlashWithConfig(echomiddleware.RemoveTrailingSlashConfig{RedirectCode: http.StatusMovedPermanently}))
+	e.GET("/secure", func(*echo.Context) error { return echo.ErrNotFound }, echomiddleware.HTTPSRedirect())
 	mounttest.Browse(t, e,
 		mounttest.Visit{Target: "/files/a/?b=1", Shows: "file a"},
 		mounttest.Visit{Target: "/old", Shows: "file new"},

@@ -6,14 +6,10 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptest"
-	"net/http/httputil"
-	"net/url"
-	"strings"
 	"testing"
 
 	"github.com/go-chi/chi/v5"
 	chimiddleware "github.com/go-chi/chi/v5/middleware"
-	"github.com/labstack/echo/v4"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
@@ -76,34 +72,4 @@ func TestRedirectsGoOutsideCompress(t *testing.T) {
 	compress := chimiddleware.Compress(5)
 	assert.Equal(t, []string{"User-Agent", "Accept-Encoding"}, linesOfVary(compress(redirecthttp.Handler(list, nil, page))))
 	assert.Equal(t, []string{"User-Agent, Accept-Encoding"}, linesOfVary(redirecthttp.Handler(list, nil, compress(page))))
-}
-
-func TestAFailedUploadKeepsItsStatusInsideEcho(t *testing.T) {
-	const failed = http.StatusInsufficientStorage
-	backend := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if r.URL.Path == "/hints" {
-			w.WriteHeader(http.StatusEarlyHints)
-		}
-		io.Copy(io.Discard, r.Body) // which sends the 100
-		http.Error(w, "the disk is full", failed)
-	}))
-	defer backend.Close()
-	upload := func(proxy http.Handler, path string) (status int) {
-		e := echo.New()
-		e.Any("/*", echo.WrapHandler(proxy))
-		front := httptest.NewServer(e)
-		defer front.Close()
-		r, err := http.NewRequest("PUT", front.URL+path, strings.NewReader("a large file"))
-		require.NoError(t, err)
-		r.Header.Set("Expect", "100-continue")
-		res, err := http.DefaultClient.Do(r)
-		require.NoError(t, err)
-		res.Body.Close()
-		return res.StatusCode
-	}
-	target := &url.URL{Scheme: "http", Host: backend.Listener.Addr().String()}
-	proxy := rewritehttp.NewProxy(target)
-	assert.Equal(t, http.StatusOK, upload(httputil.NewSingleHostReverseProxy(target), "/file"))
-	assert.Equal(t, failed, upload(proxy, "/file"))
-	assert.Equal(t, failed, upload(proxy, "/hints"))
 }

@@ -12,7 +12,6 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"github.com/labstack/echo/v4"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"github.com/valyala/fasthttp"
@@ -92,17 +91,6 @@ func TestMatchesEngine(t *testing.T) {
 			assert.NoError(t, rewritetest.CheckProxy(t.Context(), "http://"+addr, rules, opts), name)
 		}
 	}
-}
-
-func TestEchoPreIgnoresMiddleware(t *testing.T) {
-	middleware := func(next http.Handler) http.Handler {
-		return rewritehttp.Middleware(rewrite.MustCompile(stripAPI, nil), rewrite.AfterLocation, nil, next)
-	}
-	e := echo.New()
-	e.Pre(echo.WrapMiddleware(middleware))
-	e.GET("/users", echo.WrapHandler(http.HandlerFunc(rewritetest.Echo)))
-	assert.Equal(t, "404", get(t, serve(t, e), "/api/users"))
-	assert.Equal(t, "/users", get(t, serve(t, middleware(e)), "/api/users"))
 }
 
 func TestFasthttpNormalizesPath(t *testing.T) {

@@ -38,7 +38,7 @@ var packages = []string{
 var peers = map[string][]string{
 	".": {
 		"github.com/caddyserver/caddy/v2", "github.com/go-chi/chi/v5", "github.com/go-kratos/kratos/v2",
-		"github.com/gorilla/mux", "github.com/julienschmidt/httprouter", "github.com/labstack/echo/v4", "google.golang.org/grpc", "k8s.io/apimachinery",
+		"github.com/gorilla/mux", "github.com/julienschmidt/httprouter", "github.com/labstack/echo/v5", "google.golang.org/grpc", "k8s.io/apimachinery",
 	},
 	"picking/sticky": {"github.com/cilium/cilium", "github.com/dgryski/go-rendezvous"},
 }

@@ -9,7 +9,7 @@ import (
 
 // Two rounds, in which everything takes twice as long in the second, and a
 // benchmark of another function.
-const sample = `go: go1.26.0
+const sample = `go: go1.27.0
 cores: 2
 goos: linux
 cpu: Test   

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/labstack/echo/v4"
+	"github.com/labstack/echo/v5"
 
 	"github.com/readdress/readdress/bench/routing"
 )
@@ -40,12 +40,12 @@ func reader(template string, got *routing.Served) echo.HandlerFunc {
 	for _, match := range parameter.FindAllStringSubmatch(template, -1) {
 		separator, _, _ = strings.Cut(match[2], "{")
 	}
-	return func(c echo.Context) error {
-		values := c.ParamValues()
+	return func(c *echo.Context) error {
+		values := c.PathValues()
 		for _, value := range values {
-			got.Size += len(value)
+			got.Size += len(value.Value)
 		}
-		if separator != "" && strings.Contains(values[len(values)-1], separator) {
+		if separator != "" && strings.Contains(values[len(values)-1].Value, separator) {
 			got.Size -= len(separator)
 		}
 		got.Template = template
@@ -53,15 +53,16 @@ func reader(template string, got *routing.Served) echo.HandlerFunc {
 	}
 }
 
-// APIs is echo with methods and parameters. It calls Find with one context, which does less than ServeHTTP.
+// APIs is echo with methods and parameters. It calls Route with one context, which does less than ServeHTTP.
 var APIs = routing.APIPeer{Name: "echo", New: func(_ testing.TB, operations []routing.Operation) routing.FindOperation {
 	got := new(routing.Served)
 	e := prepare(operations, got)()
-	router, c := e.Router(), e.NewContext(routing.Request(), routing.NewDiscard())
+	request := routing.Request()
+	router, c := e.Router(), e.NewContext(request, routing.NewDiscard())
 	return func(method, path string) (string, int) {
 		*got = routing.Served{}
-		router.Find(method, path, c)
-		_ = c.Handler()(c) // without a route, got stays empty
+		request.Method, request.URL.Path = method, path
+		_ = router.Route(c)(c) // without a route, got stays empty
 		return got.Template, got.Size
 	}
 }}

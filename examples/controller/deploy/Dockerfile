@@ -3,7 +3,7 @@
 #
 #   docker build -f examples/controller/deploy/Dockerfile -t readdress-controller:dev .
 
-FROM golang:1.26 AS build
+FROM golang:1.27 AS build
 WORKDIR /src
 COPY . .
 ENV GOCACHE=/go/cache

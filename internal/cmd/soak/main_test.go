@@ -55,10 +55,10 @@ func TestSoakOfLinkedTargets(t *testing.T) {
 	optin.Linked.Require(t)
 	dir := t.TempDir()
 	for name, text := range map[string]string{
-		"go.work":     "go 1.26\n\nuse (\n\t.\n\t./n\n)\n",
-		"go.mod":      "module example.com/m\n\ngo 1.26\n",
+		"go.work":     "go 1.27\n\nuse (\n\t.\n\t./n\n)\n",
+		"go.mod":      "module example.com/m\n\ngo 1.27\n",
 		"m_test.go":   "package m\n\nimport \"testing\"\n\nfunc FuzzGood(f *testing.F) { f.Fuzz(func(t *testing.T, n int) {}) }\n",
-		"n/go.mod":    "module example.com/n\n\ngo 1.26\n",
+		"n/go.mod":    "module example.com/n\n\ngo 1.27\n",
 		"n/n_test.go": "package n\n\nimport \"testing\"\n\nfunc FuzzBad(f *testing.F) { f.Fuzz(func(t *testing.T, n int) { if n > 5 { t.Fatal(n) } }) }\n",
 	} {
 		file := filepath.Join(dir, name)

@@ -80,7 +80,7 @@ func TestLinkedConsumer(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	write("go.mod", "module example.com/consumer\n\ngo 1.26.0\n\nrequire "+repo.Module+" v0.0.0\n\nreplace "+repo.Module+" => "+strconv.Quote(root)+"\n")
+	write("go.mod", "module example.com/consumer\n\ngo 1.27.0\n\nrequire "+repo.Module+" v0.0.0\n\nreplace "+repo.Module+" => "+strconv.Quote(root)+"\n")
 	program := "package main\n"
 	for _, name := range []string{"annotation", "rewrite", "route", "split", "visibility"} {
 		program += "import _ " + strconv.Quote(repo.Module+"/"+name) + "\n"

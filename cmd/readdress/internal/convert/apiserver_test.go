@@ -27,7 +27,7 @@ import (
 )
 
 // gatewayAPI is the module whose standard CRDs the output has to satisfy.
-const gatewayAPI = "sigs.k8s.io/gateway-api@v1.6.3"
+const gatewayAPI = "sigs.k8s.io/gateway-api@v1.7.1"
 
 var collections = map[string]string{
 	"HTTPRoute":      "/apis/gateway.networking.k8s.io/v1/namespaces/%s/httproutes",

@@ -38,7 +38,7 @@ var Features = []features.FeatureName{
 	features.SupportHTTPRouteRequestPercentageMirror,
 	features.SupportHTTPRouteRequestTimeout,
 	features.SupportHTTPRouteResponseHeaderModification,
-	features.SupportHTTPRouteRetry,
+	features.SupportHTTPRouteRetryCodes,
 	features.SupportHTTPRouteSchemeRedirect,
 	features.SupportReferenceGrant,
 }

@@ -214,7 +214,7 @@ for (const [label, examples] of Map.groupBy(setup.examples, (example) => example
 }
 menu.onchange = () => navigate({ ...setup.examples[Number(menu.value)].state, view });
 for (const control of controls) control.oninput = changed;
-byId('toggle-options').onclick = () => showOptions(byId('options').hidden);
+byId('toggle-options').onclick = () => showOptions(Boolean(byId('options').hidden));
 byId('share').onclick = share;
 byId('add-file').onclick = () => {
   editor.addFile();
