@@ -205,11 +205,6 @@ func requireFault(t *testing.T, err error, offset int, says string) {
 	require.Equal(t, 1, strings.Count(err.Error(), "rewrite:"), err)
 }
 
-// unknownEscape returns what encoding/json says about \q, which depends on the release of Go.
-func unknownEscape() string {
-	return json.Unmarshal([]byte(`"\q"`), new(string)).Error()
-}
-
 func TestFaultsOfRuleJSON(t *testing.T) {
 	for name, tt := range map[string]struct{ marked, says string }{
 		"empty":                    {`^`, "unexpected end"},
@@ -308,7 +303,7 @@ func TestFaultsOfActionJSON(t *testing.T) {
 		"not UTF-8":                   {"{\"setPath\":\"/a^\xff\"}", "UTF-8"},
 		"UTF-8 cut short":             {"{\"setPath\":\"/^\xc3\"}", "UTF-8"},
 		"a surrogate in UTF-8":        {"{\"setPath\":\"/^\xed\xa0\x80\"}", "UTF-8"},
-		"unknown escape":              {`{"setPath":"/\^q"}`, unknownEscape()},
+		"unknown escape":              {`{"setPath":"/\^q"}`, "invalid escape sequence"},
 		"escape cut short":            {`{"setPath":"/\u12^"}`, ""},
 		"control byte":                {"{\"setPath\":\"/^\n\"}", `'\n'`},
 		"no string":                   {`{"setPath":^/a}`, "'/'"},

@@ -10,7 +10,6 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"unicode"
 
 	"golang.org/x/net/idna"
 )
@@ -42,16 +41,6 @@ func readWPT[T any](t *testing.T, name string) []T {
 // relaxed is profile without the checks that WPT's rows are made without.
 var relaxed = idna.New(idna.MapForLookup(), idna.CheckHyphens(false), idna.StrictDomainName(false))
 
-// newer has code points whose mapping is newer than Unicode 15.0, which is
-// what package idna knows with Go 1.26.
-var newer = &unicode.RangeTable{
-	R16: []unicode.Range16{
-		{0x04c0, 0x04c0, 1}, {0x10a0, 0x10c5, 1}, {0x115f, 0x1160, 1}, {0x180e, 0x180e, 1}, {0x1e9e, 0x1e9e, 1},
-		{0x206a, 0x206f, 1}, {0x2132, 0x2132, 1}, {0x2183, 0x2183, 1}, {0xffa0, 0xffa0, 1},
-	},
-	R32: []unicode.Range32{{0x2f868, 0x2f868, 1}, {0x323b0, 0x33479, 1}},
-}
-
 // reasonToRefuse returns why a name that WPT maps to want is not taken, or "".
 func reasonToRefuse(name, want string) string {
 	switch got, err := relaxed.ToASCII(name); {
@@ -61,8 +50,6 @@ func reasonToRefuse(name, want string) string {
 		return "what WPT maps it to breaks an ASCII rule: length, hyphen, number or byte"
 	case err == nil && got == want:
 		return "the Bidi rule or the strict ASCII rules (STD3) refuse it"
-	case strings.IndexFunc(name, func(r rune) bool { return unicode.Is(newer, r) }) >= 0:
-		return "newer than Unicode 15.0"
 	}
 	return ""
 }
@@ -90,8 +77,6 @@ func TestWPTNames(t *testing.T) {
 					count[reason]++
 				case got == strings.TrimSuffix(*r.Output, "."):
 					count["equal but for the final dot"]++
-				case idna.UnicodeVersion == "15.0.0" && strings.ContainsRune(r.Input, '\u1e9e'):
-					count["newer than Unicode 15.0"]++
 				default:
 					t.Errorf("%+q is %q, want %q", r.Input, got, *r.Output)
 				}

@@ -58,7 +58,6 @@ func generic(t *testing.T, text string, v jsonread.Value) any {
 	return nil
 }
 
-// The offset must be the same with each release of Go, whose encoding/json counts differently.
 func TestErrorIsAtTheFirstInvalidByte(t *testing.T) {
 	for _, marked := range []string{
 		`^`, `[1,^`, `[tru^`, `[tru^]`, `true^x`, `[nul^L]`, `[^yes]`, `1 ^2`, `[1.^e]`, `"\^q"`, `"\u12^"`, "[^\u00A01]", `[^é]`,

@@ -6,9 +6,8 @@ package rewritehttp
 // backend. So the wrappers here keep the client's body, pr.In.Body, open until this backend has "claimed" it.
 // The first read claims the body, and in HTTP/2 a response does too, through claimBody.
 //
-// The transport may be reading a "substitute" instead of the client's body. That is a body that the caller has put
-// in pr.Out, or the wrapper that httputil puts there in Go 1.26. (In Go 1.27, httputil has no wrapper, and closes
-// the client's body itself when ServeHTTP returns.)
+// The transport may be reading a "substitute" instead of the client's body, which is a body that the caller has
+// put in pr.Out. Either way, httputil closes the client's body when its ServeHTTP returns.
 
 import (
 	"context"
@@ -36,8 +35,8 @@ func isSameBody(a, b io.ReadCloser) bool {
 }
 
 // An http2Body keeps a gRPC stream from hanging when the backend ends first. The transport then waits for its
-// pending read, and if the client is silent, only closing the client's body ends that read. The wrapper of Go 1.26
-// ignores Close, because closing blocks in HTTP/1. So this type reads any substitute, but closes clientBody itself.
+// pending read, and if the client is silent, only closing the client's body ends that read. A substitute may
+// not pass Close on, so this type reads any substitute, but closes clientBody itself.
 type http2Body struct {
 	body         io.ReadCloser // what the transport reads
 	isClientBody bool          // body is clientBody itself

@@ -2,7 +2,6 @@ package rewritehttp_test
 
 import (
 	"context"
-	"go/build"
 	"io"
 	"net/http"
 	"net/http/httptest"
@@ -10,7 +9,6 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -66,7 +64,7 @@ func TestNewProxyLeavesABufferedBodySeekable(t *testing.T) {
 	assert.Implements(t, (*io.Seeker)(nil), out.Body)
 }
 
-// Clone shares the body as httputil does in Go 1.27, so this holds with every version.
+// Clone shares the body, as httputil does.
 func TestATransportCannotCloseAnUnreadBodyOfTheCaller(t *testing.T) {
 	type incomparable struct {
 		io.ReadCloser
@@ -102,9 +100,7 @@ func TestAWrappedBodyIsOpenInTheErrorHandlerButNotAfterIt(t *testing.T) {
 	proxy.ServeHTTP(httptest.NewRecorder(), httptest.NewRequest("POST", "/", upload))
 
 	assert.True(t, wasOpen)
-	if slices.Contains(build.Default.ReleaseTags, "go1.27") {
-		assert.Positive(t, upload.closes)
-	}
+	assert.Positive(t, upload.closes)
 }
 
 // A reportingBody calls a function when it is closed.

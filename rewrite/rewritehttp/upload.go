@@ -95,7 +95,7 @@ func (u *upload) Read(p []byte) (int, error) {
 		err = errUsedUp
 	}
 	state, err := u.endRead(n, err)
-	// If the response begins before a client has been told to continue, the server of Go 1.27 closes the body.
+	// If the response begins before a client has been told to continue, the server closes the body.
 	// The transport ends its connection when it learns of that, so the response gets some time to arrive first.
 	if state.answer != nil && state.received == 0 && errors.Is(err, http.ErrBodyReadAfterClose) {
 		time.Sleep(time.Second)
@@ -142,7 +142,7 @@ func (u *upload) Close() error {
 		return nil
 	}
 	if isClaimed && !state.isStopped { // whoever has stopped the upload has decided on its rest
-		u.spoil(state.isFinished)
+		u.spoil()
 	}
 	if u.hasCallersSubstitute() {
 		return u.body.Close()

@@ -52,7 +52,7 @@ func settleUpload(res *http.Response) {
 		answer.atEnd = discardRest
 	}
 	res.Header.Set("Connection", "close")
-	// Go 1.27 waits for the client before it sends what is left in its buffer. This makes httputil flush each write.
+	// The server waits for the client before it sends what is left in its buffer. This makes httputil flush each write.
 	res.ContentLength = -1
 }
 
@@ -141,7 +141,7 @@ func (a *earlyAnswer) Close() error {
 	case hasRest && a.atEnd == discardRest:
 		u.discardRest(maxSilence)
 	case hasRest && a.atEnd == spoilChunks && u.length < 0:
-		u.spoil(false)
+		u.spoil()
 	}
 	u.release()
 	if u.awaitsClient() { // the transport for HTTP/2 would wait for that read too

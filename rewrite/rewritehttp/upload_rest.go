@@ -1,10 +1,6 @@
 package rewritehttp
 
 // Getting rid of the rest of an upload that its backend no longer reads.
-//
-// Go 1.26 differs from 1.27 in ways that only the names of some private types show. Its httputil wraps the client's
-// body, and ignores Close. Its server notices that a body was closed early only if no middleware has replaced it.
-// Otherwise it keeps the connection, and reads the rest of the body as the next request.
 
 import (
 	"context"
@@ -21,39 +17,16 @@ const (
 	maxSilence = time.Second // of a client that has its response already
 )
 
-func typeName(body io.Reader) string { return reflect.TypeOf(body).String() }
-
-func (u *upload) isOfGo126() bool { return typeName(u.body) == "*httputil.noopCloseReader" }
-
 // hasCallersSubstitute reports whether the transport reads a body of the caller's. That need not come from
 // the client's body at all, so it decides itself whether to close that.
-func (u *upload) hasCallersSubstitute() bool {
-	return !isSameBody(u.body, u.clientBody) && !u.isOfGo126()
-}
-
-// mayCloseEarly reports whether the server ends the connection if the client's body is closed before its end.
-func (u *upload) mayCloseEarly() bool {
-	name := typeName(u.clientBody)
-	return !u.isOfGo126() || name == "*http.body" || name == "*http.expectContinueReader"
-}
+func (u *upload) hasCallersSubstitute() bool { return !isSameBody(u.body, u.clientBody) }
 
 // closesGently reports whether the server lets a client that is still sending read the response, before it closes
 // the connection. Otherwise the client can get a reset in its place.
-func (u *upload) closesGently() bool {
-	return u.length >= 0 && !u.isLast && (!u.isOfGo126() || typeName(u.clientBody) == "*http.body")
-}
+func (u *upload) closesGently() bool { return u.length >= 0 && !u.isLast }
 
 // spoil keeps another backend from getting the rest of a claimed body.
-func (u *upload) spoil(isAtEnd bool) {
-	if !isAtEnd && !u.mayCloseEarly() {
-		u.stop()
-		u.discardRest(maxDiscard)
-		return
-	}
-	u.closeClientBody()
-}
-
-func (u *upload) closeClientBody() {
+func (u *upload) spoil() {
 	_, canRewind := u.clientBody.(io.Seeker)
 	if !canRewind && !u.hasCallersSubstitute() {
 		u.noteUsedUp()
@@ -70,7 +43,7 @@ var usedUp sync.Map
 
 func (u *upload) noteUsedUp() {
 	body := u.clientBody
-	mayRepeatEOF := u.length < 0 && typeName(body) != "*http.body" && reflect.TypeOf(body).Kind() == reflect.Pointer
+	mayRepeatEOF := u.length < 0 && reflect.TypeOf(body).Kind() == reflect.Pointer
 	if !mayRepeatEOF || u.requestCtx.Value(http.ServerContextKey) == nil || u.requestCtx.Done() == nil {
 		return
 	}
@@ -150,8 +123,6 @@ func (u *upload) discardUntil(deadline time.Time, progress chan<- struct{}) (has
 		default:
 		}
 	}
-	if err == io.EOF || u.mayCloseEarly() {
-		u.closeClientBody()
-	}
+	u.spoil()
 	return err == io.EOF
 }

@@ -7,7 +7,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"go/build"
 	"io"
 	"log"
 	"math/rand/v2"
@@ -16,7 +15,6 @@ import (
 	"net/http/httptest"
 	"net/http/httputil"
 	"net/url"
-	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -425,7 +423,7 @@ func TestAFallbackNeverTakesTheRestOfAnUploadForAllOfIt(t *testing.T) {
 	}
 }
 
-// The server of Go 1.26 would read on behind a body that has been replaced and closed.
+// The server has to notice that the body was closed early, although a middleware has replaced it.
 func TestTheRestOfAFailedUploadIsNoRequest(t *testing.T) {
 	var requests atomic.Int32
 	failed := make(chan struct{})
@@ -434,9 +432,7 @@ func TestTheRestOfAFailedUploadIsNoRequest(t *testing.T) {
 	client := beginUpload(t, serve(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		requests.Add(1)
 		r.Body = http.MaxBytesReader(w, r.Body, 1<<30)
-		ctx, cancel := context.WithTimeout(context.Background(), time.Second) // which shortens the discarding
-		defer cancel()
-		proxy.ServeHTTP(w, r.WithContext(ctx))
+		proxy.ServeHTTP(w, r)
 	})), 1<<30, "")
 	client.send(1)
 	<-failed
@@ -449,7 +445,7 @@ func TestTheRestOfAFailedUploadIsNoRequest(t *testing.T) {
 	assert.EqualValues(t, 1, requests.Load())
 }
 
-// Only the server of Go 1.27 closes such a body, but its error can be imitated.
+// The pipe imitates the server, which closes the body of a client that has not been told to continue.
 func TestAClosedBodyDoesNotCutTheAnswerAtOnce(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		proxy := proxyOverPipe(func(conn net.Conn, _ *http.Request) {
@@ -464,26 +460,6 @@ func TestAClosedBodyDoesNotCutTheAnswerAtOnce(t *testing.T) {
 		assert.Equal(t, "the whole page", outcome(proxy, r))
 		time.Sleep(time.Second)
 	})
-}
-
-// upload_rest.go knows these types by their names.
-func TestTheNamesOfTheBodiesOfNetHTTP(t *testing.T) {
-	address := serve(t, &httputil.ReverseProxy{
-		Rewrite: func(pr *httputil.ProxyRequest) { pr.Out.Host = fmt.Sprintf("%T %T", pr.In.Body, pr.Out.Body) },
-		ErrorHandler: func(w http.ResponseWriter, out *http.Request, _ error) {
-			io.WriteString(w, out.Host)
-		},
-	})
-	for header, want := range map[string]string{"": "*http.body", "Expect: 100-continue\r\n": "*http.expectContinueReader"} {
-		client := beginUpload(t, address, 1, header)
-		client.send(1)
-		page, _ := client.page()
-		sent := "*httputil.noopCloseReader"
-		if slices.Contains(build.Default.ReleaseTags, "go1.27") { // it passes the client's body on
-			sent = want
-		}
-		assert.Equal(t, "200 "+want+" "+sent, page)
-	}
 }
 
 func TestBytesBeforeA101ArriveOnce(t *testing.T) {

@@ -84,8 +84,7 @@ type Options struct {
 //   - Patterns with "?", "#", "//", a dot-segment, or a stray "%" or "}" are errors, and so are segments such
 //     as * and :id. To match those as text, write %2A and %3Aid.
 //   - The path values of an outer ServeMux stay, unless the route has one of the same name.
-//   - Escapes are always kept. The ServeMux of Go 1.26 decodes or doubles them in its redirects, whereas that
-//     of Go 1.27 keeps them too. Both take %2F for a slash if it is a whole segment, or if the path has a
+//   - %2F is never a slash. A ServeMux takes it for one if it is a whole segment, or if the path has a
 //     byte such as "|".
 //
 // # The request

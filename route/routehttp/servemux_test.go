@@ -3,11 +3,9 @@ package routehttp_test
 // A handler answers as a ServeMux does, apart from the documented differences.
 
 import (
-	"go/build"
 	"math/rand/v2"
 	"net/http"
 	"net/url"
-	"slices"
 	"strings"
 	"testing"
 
@@ -89,10 +87,7 @@ func TestDifferencesFromServeMux(t *testing.T) {
 	}
 	redirects := map[string]string{"GET /u/a%2Fb": "307 /u/a%2Fb/", "GET //a%20b": "307 /a%20b"}
 	assertAnswers(t, h, redirects)
-	sinceGo127 := slices.Contains(build.Default.ReleaseTags, "go1.27")
-	for line, want := range redirects {
-		assert.Equal(t, sinceGo127, answer(mux, request(line)) == want, line)
-	}
+	assertAnswers(t, mux, redirects) // on these the two agree
 	// A later ServeMux may well agree on these.
 	assertAnswers(t, h, map[string]string{"GET /dir/%2F": "/", "GET /u%2F|/": "/"})
 

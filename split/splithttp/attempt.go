@@ -69,8 +69,8 @@ func (a *attempt) receive(res *http.Response) error {
 	return nil
 }
 
-// fail is the ErrorHandler of the attempt. The next one has to run inside it, because in Go 1.27 the proxy closes
-// the body when it returns. That attempt starts from the original request, since out is already rewritten.
+// fail is the ErrorHandler of the attempt. The next one has to run inside it, because the proxy closes the
+// body when it returns. That attempt starts from the original request, since out is already rewritten.
 func (a *attempt) fail(w http.ResponseWriter, out *http.Request, failure error) {
 	// The context ends if the client has left or the proxy has refused the request, which is not the server's fault.
 	isOver := a.hasResponse || out.Context().Err() != nil

@@ -7,7 +7,6 @@ import (
 	"bufio"
 	"context"
 	"fmt"
-	"go/build"
 	"io"
 	"net/http"
 	"net/http/httptest"
@@ -15,7 +14,6 @@ import (
 	"net/textproto"
 	"os"
 	"regexp"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -126,8 +124,8 @@ func observe(t *testing.T, h http.Handler, version int, prefix string, q request
 	}
 	server.Close() // waits for the server to clean up
 
-	// Without a mount, cleaning up is the job of net/http, whose HTTP/2 server omits it in Go 1.27.
-	serverLeaks := prefix == "" && version == 2 && slices.Contains(build.Default.ReleaseTags, "go1.27")
+	// Without a mount, cleaning up is the job of net/http, whose HTTP/2 server omits it.
+	serverLeaks := prefix == "" && version == 2
 	left := temporaryFiles(t) - filesBefore
 	if left > 0 && !serverLeaks {
 		t.Errorf("%s%s has left %d temporary files", prefix, q.target, left)

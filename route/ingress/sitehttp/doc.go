@@ -84,7 +84,7 @@
 // A trailer may be announced and not sent. One that is sent unannounced is passed on unless an
 // HTTP/1.1 client has been given a Content-Length. Fields that may not be trailers, such as
 // Content-Type, are left out, and HTTP/1.0 clients get no trailers. A response with an invalid
-// Content-Length gets 502, except that net/http removes the field from HTTP/2 since Go 1.27.
+// Content-Length gets 502, except that net/http removes the field from HTTP/2.
 //
 // # Bodies and connections
 //

@@ -39,7 +39,7 @@ type shape struct {
 	// want has the keys of a message that may differ from the above. A client of HTTP/1.0 gets no trailers.
 	want   message
 	faulty bool // the Record has an error
-	// Since Go 1.27, net/http removes an invalid length from an HTTP/2 response, whose stream tells
+	// Package net/http removes an invalid length from an HTTP/2 response, whose stream tells
 	// where the body ends. The proxy then sees a sound response without a length.
 	invalidLength bool
 }
@@ -270,7 +270,7 @@ func (rig *testRig) askEveryClient(p *proxy, tlsAddr string, trust *tls.Config, 
 				if s.http2 && backend != ingress.HTTP2 {
 					continue
 				}
-				if s.invalidLength && backend == ingress.HTTP2 && sinceGo127 {
+				if s.invalidLength && backend == ingress.HTTP2 {
 					s.want, s.faulty = nil, false
 				}
 				rig.run(fmt.Sprintf("to %s over %s/%s", name, scheme, s.name), func(rig *testRig) {

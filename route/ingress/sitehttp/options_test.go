@@ -324,10 +324,7 @@ func TestDone(t *testing.T) {
 }
 
 func TestStalledClients(t *testing.T) {
-	var linger time.Duration // how long net/http waits before it closes a connection whose request is incomplete
-	if sinceGo127 {
-		linger = 500 * time.Millisecond
-	}
+	const linger = 500 * time.Millisecond // how long net/http waits before it closes a connection whose request is incomplete
 	for _, tt := range []struct {
 		name, sent         string
 		readTimeout, after time.Duration

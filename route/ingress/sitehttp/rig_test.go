@@ -96,11 +96,8 @@ func (rig *testRig) eventually(what string, holds func() bool) {
 	require.Eventually(rig, holds, rig.patience, time.Millisecond, what)
 }
 
-// These are for the tests that show how net/http has changed in those releases.
-var (
-	sinceGo127 = slices.Contains(build.Default.ReleaseTags, "go1.27")
-	sinceGo128 = slices.Contains(build.Default.ReleaseTags, "go1.28")
-)
+// sinceGo128 is for the tests that show how net/http has changed in the candidate for that release.
+var sinceGo128 = slices.Contains(build.Default.ReleaseTags, "go1.28")
 
 // scaled returns n if the run is exhaustive, half of it for [optin.Heavy], and otherwise a tenth.
 // With -short, which is for the race detector, it is a tenth in either case.
