@@ -25,7 +25,7 @@ func newTable(namespace string, annotations map[string]string) *route.Table[*ser
 	plan := must(annotation.Parse(annotations, nil))
 	resolver := must(visibility.Compile(visibility.NamespaceOnly()))
 	mesh := must(visibility.NewIndex(resolver, nil, []visibility.Entry{
-		{Ref: visibility.Ref{Namespace: "shop", Name: "api"}, Hosts: []string{"v1.internal", "v2.internal"}},
+		{Namespace: "shop", Name: "api", Hosts: []string{"v1.internal", "v2.internal"}},
 	}, nil))
 
 	backends := []split.Backend{{Name: "v1.internal", Weight: 2}, {Name: "v2.internal", Weight: 1}}

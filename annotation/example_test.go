@@ -117,8 +117,7 @@ func ExampleError_Caret() {
 		"bfe.ingress.kubernetes.io/rewrite-url.query-add": `[{"params": "{"name": "alice"}"}]`,
 	}
 	_, err := annotation.Parse(annotations, nil)
-	var faults annotation.ErrorList
-	if errors.As(err, &faults) {
+	if faults, ok := errors.AsType[annotation.ErrorList](err); ok {
 		for _, e := range faults {
 			fmt.Print(e.Caret(annotations[e.Key]))
 			fmt.Println(e.Detail)
@@ -135,8 +134,7 @@ func ExampleError_FieldPath() {
 	_, err := annotation.Parse(map[string]string{
 		"bfe.ingress.kubernetes.io/rewrite-url.path": `[]`,
 	}, nil)
-	var fault *annotation.Error
-	if errors.As(err, &fault) {
+	if fault, ok := errors.AsType[*annotation.Error](err); ok {
 		fmt.Printf("%s: %s\n", fault.FieldPath(), fault.Detail)
 	}
 	// Output:

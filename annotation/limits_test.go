@@ -4,6 +4,7 @@ package annotation_test
 
 import (
 	"fmt"
+	"maps"
 	"strings"
 	"testing"
 
@@ -224,9 +225,7 @@ func TestDeterminism(t *testing.T) {
 	assert.Contains(t, third, "it runs second")
 	for range 1000 {
 		copied := make(map[string]string)
-		for k, v := range faulty {
-			copied[k] = v
-		}
+		maps.Copy(copied, faulty)
 		if describe(copied, nil) != first || describe(typical[10], nil) != second {
 			t.Fatal("not the same again")
 		}

@@ -3,6 +3,7 @@ package annotation
 // This file parses the "params" of an item into actions.
 
 import (
+	"slices"
 	"strconv"
 
 	"github.com/readdress/readdress/rewrite"
@@ -314,11 +315,6 @@ func (s *nameSet) add(name string) bool {
 }
 
 func (s *nameSet) has(name string) bool {
-	for _, n := range s.few {
-		if n == name {
-			return true
-		}
-	}
-	_, ok := s.many[name]
-	return ok
+	_, isAmongMany := s.many[name]
+	return isAmongMany || slices.Contains(s.few, name)
 }

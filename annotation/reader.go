@@ -32,7 +32,7 @@ func (r *reader) offset(pos int) int {
 
 // newReader returns a reader for text that is already nested depth levels deep.
 func (p *parser) newReader(text string, depth int) reader {
-	return reader{Scanner: jsonread.Scanner{Text: text, Depth: depth, MaxDepth: maxDepth}, p: p}
+	return reader{Text: text, Depth: depth, MaxDepth: maxDepth, p: p}
 }
 
 // stringEndedCleanly reports whether the closing quote of the last string looks

@@ -135,8 +135,7 @@ func ExampleCompileMappings() {
 		{From: "up.internal", To: "/"},
 		{Kind: rewrite.MapCookiePath, From: "/", To: "/app; Domain=.example"},
 	}, nil)
-	var faults rewrite.MappingErrors
-	if errors.As(err, &faults) {
+	if faults, ok := errors.AsType[rewrite.MappingErrors](err); ok {
 		for _, e := range faults {
 			fmt.Println(e.Index, e.Kind, e.Param, e.Offset)
 		}

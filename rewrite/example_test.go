@@ -50,8 +50,7 @@ func ExampleCompile() {
 		{Action: rewrite.DropQuery()},
 		{Action: rewrite.SetScheme("ftp")},
 	}, nil)
-	var faults rewrite.RuleErrors
-	if errors.As(err, &faults) {
+	if faults, ok := errors.AsType[rewrite.RuleErrors](err); ok {
 		for _, f := range faults {
 			fmt.Printf("rule %d, %v, %s:\n  %v\n", f.Index, f.Op, f.Param, f.Err)
 		}

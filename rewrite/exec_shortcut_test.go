@@ -15,7 +15,7 @@ import (
 // next to slashes, dots and each other.
 func TestShortcutAgreesWithMachine(t *testing.T) {
 	paths := []string{"/"}
-	for i := 0; i < 1+5+25+125; i++ {
+	for i := range 1 + 5 + 25 + 125 {
 		for _, unit := range []string{"/", ".", "a", "%2F", "/../"} {
 			paths = append(paths, paths[i]+unit)
 		}

@@ -323,7 +323,7 @@ func (p *pathPattern) mixedNeeds() (needs []sieve.Need) {
 	slashes, parts := 0, p.bySegment()
 	add := func(kind sieve.Kind, text string) {
 		if text != "" {
-			needs = append(needs, sieve.Need{Field: sieve.Field{Kind: kind, Skip: slashes - 1, Count: len(text)}, Value: text})
+			needs = append(needs, sieve.Need{Kind: kind, Skip: slashes - 1, Count: len(text), Value: text})
 		}
 	}
 	for i, part := range parts {
@@ -345,11 +345,11 @@ func (u *urlPattern) needs() (needs []sieve.Need) {
 		return nil
 	}
 	if len(u.host) == 1 && u.host[0].Group == 0 && u.host[0].Text[0] != '[' { // an IPv6 address has many spellings
-		needs = append(needs, sieve.Need{Field: sieve.Field{Kind: sieve.Host}, Value: u.host[0].Text})
+		needs = append(needs, sieve.Need{Kind: sieve.Host, Value: u.host[0].Text})
 	}
 	for _, pair := range u.pairs {
 		if pair.required && pair.group == 0 {
-			needs = append(needs, sieve.Need{Field: sieve.Field{Kind: sieve.Parameter, Name: pair.name}, Value: pair.value})
+			needs = append(needs, sieve.Need{Kind: sieve.Parameter, Name: pair.name, Value: pair.value})
 		}
 	}
 	return needs

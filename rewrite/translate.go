@@ -248,22 +248,23 @@ func (sub *substitution) expression() string {
 	if sub.from == nil {
 		return sub.regex.source
 	}
-	expr := "^"
+	var expr strings.Builder
+	expr.WriteString("^")
 	for _, part := range sub.from.parts {
 		switch {
 		case part.Group == 0:
-			expr += regex.QuotePath(part.Text)
+			expr.WriteString(regex.QuotePath(part.Text))
 		case sub.url != nil && sub.url.toHost.has(part.Group): // the value goes into the host
-			expr += labelGroup
+			expr.WriteString(labelGroup)
 		case part.Group == int(sub.from.rest):
-			expr += "(.*)"
+			expr.WriteString("(.*)")
 		case sub.from.beginsSegment(part.Group) && sub.from.endsSegment(part.Group):
-			expr += "([^/]+)"
+			expr.WriteString("([^/]+)")
 		default: // the parameter shares its segment, as in {name}.{type}
-			expr += "(" + pathtemplate.ValueExpression(sub.from.textAfter(part.Group)) + ")"
+			expr.WriteString("(" + pathtemplate.ValueExpression(sub.from.textAfter(part.Group)) + ")")
 		}
 	}
-	return expr + "$"
+	return expr.String() + "$"
 }
 
 func (parts templateParts) translate() (out []inspect.Part) {

@@ -43,7 +43,7 @@ func (s *step) dotEffect() inspect.DotEffect {
 // anyCapture describes a capture whose first byte may be anything but a slash (Other), and may even be a dot (Dot).
 // afterSlash says that the capture begins a segment of the request.
 func anyCapture(afterSlash bool) regex.Group {
-	return regex.Group{First: regex.First{Dot: true, Other: true}, AfterSlash: afterSlash}
+	return regex.Group{Dot: true, Other: true, AfterSlash: afterSlash}
 }
 
 // restMayCompleteDots reports whether what follows a text prefix can form a new hidden dot-segment.

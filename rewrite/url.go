@@ -38,7 +38,7 @@ func ParseTarget(scheme, host, target string) (u URL, err error) {
 		u.setTarget(target)
 		return u, nil
 	}
-	i := strings.Index(target, "://")
+	i := strings.Index(target, "://") // faster than strings.Cut, which go fix proposes
 	if i < 0 {
 		return URL{}, ErrTarget
 	}

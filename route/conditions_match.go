@@ -3,6 +3,7 @@ package route
 // Evaluating conditions for a request.
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/readdress/readdress/internal/query"
@@ -138,12 +139,7 @@ func (c *conditions) hasMethod(r Request) bool {
 		return false
 	}
 	method := r.Method()
-	for _, m := range c.methods {
-		if m == method {
-			return true
-		}
-	}
-	return false
+	return slices.Contains(c.methods, method)
 }
 
 // holds reports whether a value satisfies c. ok is false if the request has no

@@ -192,7 +192,7 @@ func refDecode(s string) string {
 }
 
 func refQuery(query, name string) (values []string) {
-	for _, pair := range strings.Split(query, "&") {
+	for pair := range strings.SplitSeq(query, "&") {
 		key, value, _ := strings.Cut(pair, "=")
 		decoded, err := url.QueryUnescape(key)
 		if err != nil {
@@ -207,7 +207,7 @@ func refQuery(query, name string) (values []string) {
 
 func refCookie(r route.Request, name string) (values []string) {
 	cookies, _ := r.Header("Cookie")
-	for _, pair := range strings.Split(cookies, ";") {
+	for pair := range strings.SplitSeq(cookies, ";") {
 		if key, value, ok := strings.Cut(strings.TrimSpace(pair), "="); ok && key == name {
 			values = append(values, value)
 		}

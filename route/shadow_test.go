@@ -73,7 +73,7 @@ func TestShadowedPaths(t *testing.T) {
 			patterns = append(patterns, route.Pattern{Path: path, Type: kind})
 		}
 	}
-	for _, expr := range strings.Fields(`/ /.*$ /a /a$ /a/(.*) /a(/|$) /a(/|$)(.*) /a(/.*)?$ /a(/.*)? /a/?(.*) /(?i)a /(?i)ab$ /(?i)a(/|$) /[ab]+ /a/[ab]+ /[bA]$`) {
+	for expr := range strings.FieldsSeq(`/ /.*$ /a /a$ /a/(.*) /a(/|$) /a(/|$)(.*) /a(/.*)?$ /a(/.*)? /a/?(.*) /(?i)a /(?i)ab$ /(?i)a(/|$) /[ab]+ /a/[ab]+ /[bA]$`) {
 		patterns = append(patterns, route.Pattern{Path: expr, Type: route.Regex})
 	}
 	checkShadowedPaths(t, patterns)
@@ -81,7 +81,7 @@ func TestShadowedPaths(t *testing.T) {
 
 func TestShadowedTemplates(t *testing.T) {
 	patterns := []route.Pattern{{}, {Path: "/a"}, {Path: "/a/b"}, {Path: "/a/b", Type: route.Exact}, {Path: "/a/", Type: route.TextPrefix}, {Path: "/(?i)a/b$", Type: route.Regex}}
-	for _, path := range strings.Fields(`/ /{$} /a /a/ /a/{$} /{x} /{x}/ /{x}/{$} /{x}/b /a/{y} /{x}/{y} /a/{y}/{z...}`) {
+	for path := range strings.FieldsSeq(`/ /{$} /a /a/ /a/{$} /{x} /{x}/ /{x}/{$} /{x}/b /a/{y} /{x}/{y} /a/{y}/{z...}`) {
 		patterns = append(patterns, template(path))
 	}
 	checkShadowedPaths(t, patterns)

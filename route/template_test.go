@@ -103,7 +103,7 @@ func TestTemplatesAgainstServeMux(t *testing.T) {
 				continue
 			}
 			hits++
-			for _, name := range strings.Fields("p0 p1 p2 q0 q1 q2 last rest $") {
+			for name := range strings.FieldsSeq("p0 p1 p2 q0 q1 q2 last rest $") {
 				if value, _ := url.PathUnescape(routes[got].Pattern.Param(path, name)); value != req.PathValue(name) {
 					t.Fatalf("%s on %s: %s is %q, want %q", req.Pattern, path, name, value, req.PathValue(name))
 				}

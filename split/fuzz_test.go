@@ -2,6 +2,7 @@ package split_test
 
 import (
 	"errors"
+	"slices"
 	"testing"
 
 	"github.com/readdress/readdress/split"
@@ -135,9 +136,9 @@ func FuzzPickHash(f *testing.F) {
 			t.Fatal("weight 0 is picked")
 		}
 		turned := make([]split.Backend, 0, len(list))
-		for j := len(list) - 1; j >= 0; j-- {
+		for j, l := range slices.Backward(list) {
 			if j == i || j%2 == 0 {
-				turned = append(turned, list[j])
+				turned = append(turned, l)
 			}
 		}
 		q, err := split.New(turned, opts)

@@ -150,8 +150,8 @@ func raiseLags(nodes []node, lags []int64, raised []bool) bool {
 	changed := false
 	scale := make([]int64, len(nodes))
 	scale[len(nodes)-1] = lagUnit
-	for at := len(nodes) - 1; at >= 0; at-- {
-		for i, child := range nodes[at].children {
+	for at, node := range slices.Backward(nodes) {
+		for i, child := range node.children {
 			factor := mulDiv(uint64(scale[at]), sides[at][i].scale, lagUnit)
 			if child >= 0 {
 				scale[child] = factor

@@ -53,7 +53,7 @@ func newWorld(namespaces, entries, hot int) *world {
 	}
 	for i := range entries {
 		e := visibility.Entry{
-			Ref:     visibility.Ref{Namespace: nsName(i % namespaces), Name: fmt.Sprint("entry-", i)},
+			Namespace: nsName(i % namespaces), Name: fmt.Sprint("entry-", i),
 			Created: int64(random.IntN(1_000_000)),
 			Addresses: []netip.Prefix{
 				netip.PrefixFrom(netip.AddrFrom4([4]byte{240, 240, byte(i >> 8), byte(i)}), 32),

@@ -24,17 +24,17 @@ func example() *visibility.Index {
 		panic(err)
 	}
 	entries := []visibility.Entry{{
-		Ref:       visibility.Ref{Namespace: "istio-system", Name: "github"},
+		Namespace: "istio-system", Name: "github",
 		Hosts:     []string{"github.com", "*.github.com"},
 		Addresses: []netip.Prefix{netip.MustParsePrefix("240.240.0.1/32")},
 		Created:   200,
 	}, {
-		Ref:       visibility.Ref{Namespace: "team-a", Name: "github-mirror"},
+		Namespace: "team-a", Name: "github-mirror",
 		Hosts:     []string{"github.com"},
 		Addresses: []netip.Prefix{netip.MustParsePrefix("10.0.0.0/24")},
 		Created:   100,
 	}, {
-		Ref:     visibility.Ref{Namespace: "team-b", Name: "raw"},
+		Namespace: "team-b", Name: "raw",
 		Hosts:   []string{"raw.github.com"},
 		Created: 300,
 	}}
@@ -59,8 +59,8 @@ func Example() {
 		}
 	}
 	index, err := visibility.NewIndex(resolver, nil, []visibility.Entry{
-		{Ref: visibility.Ref{Namespace: "team-a", Name: "example"}, Hosts: []string{"example.com"}},
-		{Ref: visibility.Ref{Namespace: "istio-system", Name: "api"}, Hosts: []string{"api.example.com"}},
+		{Namespace: "team-a", Name: "example", Hosts: []string{"example.com"}},
+		{Namespace: "istio-system", Name: "api", Hosts: []string{"api.example.com"}},
 	}, nil)
 	if err != nil {
 		fmt.Println(err) // the index has the entries without a fault

@@ -15,7 +15,7 @@ import (
 
 func serviceEntry(namespace, name string, created int64, hosts ...string) visibility.Entry {
 	return visibility.Entry{
-		Ref:     visibility.Ref{Kind: visibility.ServiceEntry, Namespace: namespace, Name: name},
+		Kind: visibility.ServiceEntry, Namespace: namespace, Name: name,
 		Created: created,
 		Hosts:   hosts,
 	}
@@ -64,8 +64,8 @@ func TestEntriesWithFaults(t *testing.T) {
 		serviceEntry("", "", 1),
 		serviceEntry("a b", "x", 1),
 		serviceEntry("a", "hosts", 1, "*", "*.*.com", "*foo.com", "a b", "*.10.0.0.1", "", "ok.example.com"),
-		{Ref: visibility.Ref{Kind: 7, Namespace: "a", Name: "kind"}},
-		{Ref: visibility.Ref{Namespace: "a", Name: "zero"}, Addresses: make([]netip.Prefix, 1)},
+		{Kind: 7, Namespace: "a", Name: "kind"},
+		{Namespace: "a", Name: "zero", Addresses: make([]netip.Prefix, 1)},
 		serviceEntry("a", "good", 2, "twice.example.com"),
 		service("a", "good", 2, "service.example.com"),
 	}
@@ -392,11 +392,11 @@ func TestNewIndexKeepsNothing(t *testing.T) {
 // What an index has none of is looked for all the same.
 func TestIndexOfOneSort(t *testing.T) {
 	hosts, err := visibility.NewIndex(visibility.Off(), nil, []visibility.Entry{
-		{Ref: visibility.Ref{Namespace: "n", Name: "e"}, Hosts: []string{"a.example"}},
+		{Namespace: "n", Name: "e", Hosts: []string{"a.example"}},
 	}, nil)
 	assert.NoError(t, err)
 	addresses, err := visibility.NewIndex(visibility.Off(), nil, []visibility.Entry{
-		{Ref: visibility.Ref{Namespace: "n", Name: "e"}, Hosts: []string{"*.example"}, Addresses: []netip.Prefix{netip.MustParsePrefix("10.0.0.1/32")}},
+		{Namespace: "n", Name: "e", Hosts: []string{"*.example"}, Addresses: []netip.Prefix{netip.MustParsePrefix("10.0.0.1/32")}},
 	}, nil)
 	assert.NoError(t, err)
 	empty, err := visibility.NewIndex(visibility.Off(), nil, nil, nil)
@@ -416,7 +416,7 @@ func TestLongestNamespace(t *testing.T) {
 	for n, good := range map[int]bool{63: true, 64: false} {
 		namespace := strings.Repeat("n", n)
 		x, err := visibility.NewIndex(visibility.Off(), nil, []visibility.Entry{{
-			Ref:   visibility.Ref{Namespace: namespace, Name: "e"},
+			Namespace: namespace, Name: "e",
 			Hosts: []string{"a.example"},
 		}}, nil)
 		assert.Equal(t, good, err == nil, "%d: %v", n, err)
@@ -429,7 +429,7 @@ func TestLongestNamespace(t *testing.T) {
 func TestHyphensOfNamespaces(t *testing.T) {
 	for namespace, good := range map[string]bool{"a-b": true, "a": true, "-a": false, "a-": false, "-": false} {
 		_, err := visibility.NewIndex(visibility.Off(), nil, []visibility.Entry{{
-			Ref:   visibility.Ref{Namespace: namespace, Name: "e"},
+			Namespace: namespace, Name: "e",
 			Hosts: []string{"a.example"},
 		}}, nil)
 		assert.Equal(t, good, err == nil, "%s: %v", namespace, err)

@@ -107,7 +107,7 @@ func TestValidateExportTo(t *testing.T) {
 }
 
 func TestIndexReportsExportTo(t *testing.T) {
-	entries := []visibility.Entry{{Ref: visibility.Ref{Namespace: "a", Name: "db"}, Hosts: []string{"db.example"}, ExportTo: []string{" b", "c,e", "d"}}}
+	entries := []visibility.Entry{{Namespace: "a", Name: "db", Hosts: []string{"db.example"}, ExportTo: []string{" b", "c,e", "d"}}}
 	x, err := visibility.NewIndex(visibility.Off(), nil, entries, &visibility.IndexOptions{DataPlane: visibility.Envoy})
 	assert.ErrorContains(t, err, "entries[0].exportTo[0]")
 	assert.ErrorContains(t, err, "entries[0].exportTo[1]")
@@ -130,7 +130,7 @@ func TestWithoutADataPlaneARestrictedEntryIsRefused(t *testing.T) {
 		{nil, []string{"b"}, true},
 		{[]string{"~"}, nil, true},
 	} {
-		entries := []visibility.Entry{{Ref: visibility.Ref{Namespace: "a", Name: "db"}, Hosts: []string{"db.example"}, ExportTo: c.own}}
+		entries := []visibility.Entry{{Namespace: "a", Name: "db", Hosts: []string{"db.example"}, ExportTo: c.own}}
 		empty, err := visibility.NewIndex(visibility.Off(c.byDefault...), nil, nil, nil)
 		require.NoError(t, err)
 		x, err := empty.With(visibility.Changes{Set: entries})
@@ -145,7 +145,7 @@ func TestWithoutADataPlaneARestrictedEntryIsRefused(t *testing.T) {
 }
 
 func TestThePresetsHideOnEveryDataPlane(t *testing.T) {
-	entries := []visibility.Entry{{Ref: visibility.Ref{Namespace: "a", Name: "db"}, Hosts: []string{"db.example"}}}
+	entries := []visibility.Entry{{Namespace: "a", Name: "db", Hosts: []string{"db.example"}}}
 	for _, preset := range []*visibility.Config{visibility.NamespaceOnly(), visibility.RootNamespace("root")} {
 		r, err := visibility.Compile(preset)
 		require.NoError(t, err)

@@ -37,7 +37,7 @@ func TestViewsOfMixedNamespaces(t *testing.T) {
 		t.Run(v.ID, func(t *testing.T) {
 			var candidates []*record
 			for _, e := range v.Entries {
-				r := &record{Entry: Entry{Ref: Ref{Namespace: e.Namespace, Name: e.Name}, Created: e.Created}}
+				r := &record{Namespace: e.Namespace, Name: e.Name, Created: e.Created}
 				if e.Kind == "Service" {
 					r.Kind = Service
 				}

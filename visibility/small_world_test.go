@@ -83,11 +83,9 @@ func (s *stream) labels() map[string]string {
 
 func (s *stream) entry() visibility.Entry {
 	e := visibility.Entry{
-		Ref: visibility.Ref{
-			Kind:      visibility.Kind(s.below(8) / 7), // Services are rare
-			Namespace: namesOfSmallWorld[s.below(3)],
-			Name:      fmt.Sprint("e", s.below(5)),
-		},
+		Kind:      visibility.Kind(s.below(8) / 7), // Services are rare
+		Namespace: namesOfSmallWorld[s.below(3)],
+		Name:      fmt.Sprint("e", s.below(5)),
 		Created:   int64(s.below(3)),
 		Hosts:     subset(s, hostsOfSmallWorld, 3),
 		Addresses: subset(s, prefixesOfSmallWorld, 3),

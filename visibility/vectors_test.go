@@ -102,7 +102,7 @@ func (e *vectorEntry) entry(t testing.TB, hosts ...string) visibility.Entry {
 		hosts = append(hosts, e.Host)
 	}
 	out := visibility.Entry{
-		Ref:      visibility.Ref{Namespace: e.Namespace, Name: e.Name},
+		Namespace: e.Namespace, Name: e.Name,
 		Hosts:    hosts,
 		ExportTo: e.ExportTo,
 		Created:  e.Created,

@@ -8,6 +8,7 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
+	"maps"
 	"os"
 	"path/filepath"
 	"reflect"
@@ -115,9 +116,7 @@ func (s *schemaMaker) object(key string) map[string]any {
 	for _, f := range typ.Fields.List {
 		if len(f.Names) == 0 { // embedded
 			inner := s.object(pkg + "." + f.Type.(*ast.Ident).Name)
-			for name, p := range inner["properties"].(map[string]any) {
-				properties[name] = p
-			}
+			maps.Copy(properties, inner["properties"].(map[string]any))
 			required = append(required, inner["required"].([]string)...)
 			continue
 		}

@@ -13,7 +13,6 @@ import (
 	"time"
 
 	"github.com/readdress/readdress/annotation"
-	"github.com/readdress/readdress/route"
 )
 
 const sampleTarget = "/api/cart?token=secret&page=2"
@@ -114,7 +113,7 @@ func (d demo) showVisibility() error {
 
 func (d demo) showConflict() error {
 	_, conflict := newServer(config{Routes: []destination{{
-		Pattern: route.Pattern{Path: "/docs"},
+		Path: "/docs",
 		Annotations: map[string]string{
 			annotation.DefaultPrefix + "path":             `[{"params": "/index.html"}]`,
 			annotation.DefaultPrefix + "path-prefix-trim": `[{"params": "/docs"}]`,

@@ -21,7 +21,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/readdress/readdress/route"
-	"github.com/readdress/readdress/split"
 )
 
 // TestMain lets the test binary stand in for the proxy.
@@ -301,7 +300,7 @@ func TestAllBackendsAreAskedOnceAndAtOnce(t *testing.T) {
 	const count = 5
 	var asked atomic.Int32
 	everyoneAsked := make(chan struct{})
-	backends := []backend{{Backend: split.Backend{Weight: 1}}} // it is down, so that the healthy ones are told apart
+	backends := []backend{{Weight: 1}} // it is down, so that the healthy ones are told apart
 	for range count {
 		server := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
 			assert.True(t, r.Close, "a check must not occupy a connection")
@@ -314,7 +313,7 @@ func TestAllBackendsAreAskedOnceAndAtOnce(t *testing.T) {
 			}
 		}))
 		defer server.Close()
-		backends = append(backends, backend{Backend: split.Backend{Name: server.Listener.Addr().String(), Weight: 1}})
+		backends = append(backends, backend{Name: server.Listener.Addr().String(), Weight: 1})
 	}
 	var routes []route.Route[*service]
 	for _, path := range []string{"/a", "/b"} {

@@ -282,7 +282,7 @@ func (m *manifest) fault(at manifests.Position, err error) error {
 // entry makes an entry of a ServiceEntry or a Service.
 func (o *object) entry(ref ingress.ObjectRef, annotations map[string]string) (visibility.Entry, error) {
 	e := visibility.Entry{
-		Ref:      visibility.Ref{Namespace: ref.Namespace, Name: ref.Name},
+		Namespace: ref.Namespace, Name: ref.Name,
 		Hosts:    o.Spec.Hosts,
 		ExportTo: o.Spec.ExportTo,
 		Created:  math.MaxInt64, // without a timestamp it is yet to be applied, and so the newest

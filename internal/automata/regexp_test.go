@@ -11,7 +11,6 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/readdress/readdress/internal/regex"
 	"github.com/readdress/readdress/internal/test/cost"
 	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/internal/test/testsize"
@@ -45,7 +44,7 @@ func mustCompile(t testing.TB, expr string) *Regexp {
 
 // unlimited returns re with a budget that covers every text.
 func unlimited(re *Regexp) *Priced {
-	return &Priced{Regexp: re, Price: regex.Price{Budget: math.MaxInt, PerByte: 1, CoveredBytes: math.MaxInt}}
+	return &Priced{Regexp: re, Budget: math.MaxInt, PerByte: 1, CoveredBytes: math.MaxInt}
 }
 
 // compare checks every method against package regexp.
@@ -91,7 +90,7 @@ func compare(t *testing.T, expr string, texts ...string) {
 func compareWithinLimits(t *testing.T, re *Regexp, text string, want []int) {
 	t.Helper()
 	for _, budget := range []int{1, 30, 60, 120, 250, 500, 2000, math.MaxInt} {
-		e := &Priced{Regexp: re, Price: regex.Price{Budget: budget}}
+		e := &Priced{Regexp: re, Budget: budget}
 		got, isPaid := (*Budget)(nil).AppendMatches(nil, e, &Query{Path: text, All: true})
 		if isPaid && !slices.Equal(got, want) || !isPaid && budget == math.MaxInt {
 			t.Fatalf("%q on %q with a budget of %d: %v, %v, want %v", re.expr, text, budget, got, isPaid, want)
@@ -194,7 +193,7 @@ func TestNoAllocation(t *testing.T) {
 		re := mustCompile(t, c.expr)
 		for _, text := range []string{c.text, "/shop/é\xff" + c.text, strings.Repeat("/.", 500)} {
 			b, e := []byte(text), unlimited(re)
-			counted := &Priced{Regexp: re, Price: regex.Price{Budget: 1 << 18}}
+			counted := &Priced{Regexp: re, Budget: 1 << 18}
 			if n := testing.AllocsPerRun(10, func() {
 				var offsets [32]int
 				re.AppendStringMatches(offsets[:0], text, -1)

@@ -87,10 +87,8 @@ func (l *AllowList) Contains(hostport string) bool {
 	if l == nil {
 		return false
 	}
-	for _, host := range l.few { // spelt as in the list, which is the usual case
-		if host == hostport {
-			return true
-		}
+	if slices.Contains(l.few, hostport) { // spelt as in the list, which is the usual case
+		return true
 	}
 	if !Check(hostport) {
 		return false

@@ -66,7 +66,7 @@ func (g Group) DoubleSlash() bool { return g.Slash && !g.AfterSlash && !g.AfterO
 // Group describes group n. One that e does not have captures the empty text.
 func (e *Expr) Group(n int) Group {
 	if n < 1 || n > e.Groups() {
-		return Group{First: First{Empty: true}}
+		return Group{Empty: true}
 	}
 	var before, after *syntax.Regexp
 	var optional, repeated, afterSlash bool

@@ -15,7 +15,7 @@ func TestLiteralsAgreeWithPackageRegexp(t *testing.T) {
 	tokens := strings.Fields(`^ $ / / a ab % %2 %2f [ab] [a-h] [^\s\S] é ( ( (?: ) ) (a) (b|) ((a)|b){2} | ? ?? {2} (?i)`)
 	shortPaths := []string{"/"}
 	for i := 0; len(shortPaths) < 400; i++ { // all with up to three of the pieces
-		for _, piece := range strings.Fields("/ a b A h %2f %2A") {
+		for piece := range strings.FieldsSeq("/ a b A h %2f %2A") {
 			shortPaths = append(shortPaths, shortPaths[i]+piece)
 		}
 	}

@@ -14,7 +14,7 @@ import (
 // that are long enough for it.
 func TestNeverMatchesIsExact(t *testing.T) {
 	paths := []string{"/"}
-	for i := 0; i < 1+6+36; i++ {
+	for i := range 1 + 6 + 36 {
 		for _, unit := range []string{"/", "a", "61", "%aa", "%a61", "%20"} {
 			paths = append(paths, paths[i]+unit)
 		}

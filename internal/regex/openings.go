@@ -70,7 +70,7 @@ func (s *Openings) Find(path string) *Opening {
 // beginning with ^. e must be the result of ForPaths, so that its escapes match in both cases, as %2F and %2f.
 func (e *Expr) Openings(anchored bool) *Openings {
 	var openings Openings
-	trails := followTrails(e.tree, []trail{{Opening: Opening{AlwaysMatches: true}, anchored: anchored}})
+	trails := followTrails(e.tree, []trail{{AlwaysMatches: true, anchored: anchored}})
 	openings.Fold = slices.ContainsFunc(trails, func(t trail) bool { return t.hasFolded })
 	for _, t := range trails {
 		if openings.Fold { // the text of ^/a(?i)b now also stands for /Ab, which does not match

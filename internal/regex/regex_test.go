@@ -107,7 +107,7 @@ func checkExpr(t *testing.T, text string) {
 		return
 	}
 	const budget = 1 << 30
-	pricer := regex.Pricer{Limits: regex.Limits{Budget: budget, Instructions: 4096}} // with a size, the price is linear
+	pricer := regex.Pricer{Budget: budget, Instructions: 4096} // with a size, the price is linear
 	price, err := pricer.Price(e, 1)
 	if err != nil {
 		return

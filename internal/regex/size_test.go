@@ -68,7 +68,7 @@ func TestTheLimitOnInstructionsIsExact(t *testing.T) {
 	e, fault := Parse(strings.Repeat("a{0,999}", 10))
 	require.Nil(t, fault)
 	priceWithin := func(instructions int) error {
-		pricer := Pricer{Limits: Limits{Instructions: instructions}}
+		pricer := Pricer{Instructions: instructions}
 		_, err := pricer.Price(e, 1)
 		return err
 	}

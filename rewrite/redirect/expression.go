@@ -61,7 +61,7 @@ var anyOpening = &regex.Openings{List: []regex.Opening{{}}}
 func newExpression(parsed *regex.Expr, pricer *regex.Pricer, of *subject, s spellings) (*expression, error) {
 	if of.isVerbatim {
 		price, err := pricer.Price(parsed, 0)
-		return &expression{Priced: automata.Priced{Openings: anyOpening, Price: price}, source: parsed.String(), mayCut: parsed.NamesPartOfEscape()}, err
+		return &expression{Openings: anyOpening, Price: price, source: parsed.String(), mayCut: parsed.NamesPartOfEscape()}, err
 	}
 	spelled, err := parsed, error(nil)
 	if s == bothSpellings {
@@ -76,7 +76,7 @@ func newExpression(parsed *regex.Expr, pricer *regex.Pricer, of *subject, s spel
 	}
 	matched, _ := escaped.ForPaths() // an escape that never matches is for Lint to report
 	return &expression{
-		Priced: automata.Priced{Openings: matched.Openings(false), Price: price},
+		Openings: matched.Openings(false), Price: price,
 		source: matched.String(),
 		mayCut: parsed.NamesPartOfEscape(),
 	}, nil

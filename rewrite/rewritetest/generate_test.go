@@ -173,8 +173,7 @@ func TestRulesCompileWithAllowedHosts(t *testing.T) {
 	r := source(t)
 	for range draws / 10 {
 		_, err := rewrite.Compile(Rules(r, 5), &rewrite.Options{AllowedHosts: []string{"*.x.com"}})
-		var faults rewrite.RuleErrors
-		if errors.As(err, &faults) {
+		if _, ok := errors.AsType[rewrite.RuleErrors](err); ok {
 			t.Fatal(err)
 		}
 	}

@@ -68,7 +68,7 @@ func dotSegments(path string) (dot, dotdot int) {
 	if !strings.Contains(path, ".") && !strings.Contains(path, "%2") {
 		return 0, 0
 	}
-	for _, segment := range strings.Split(decodeDots.Replace(path), "/") {
+	for segment := range strings.SplitSeq(decodeDots.Replace(path), "/") {
 		switch segment {
 		case ".":
 			dot++

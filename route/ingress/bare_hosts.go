@@ -28,7 +28,7 @@ func (r *Result) limitBareHosts(in *Ingress, withPaths func() map[string]bool, l
 	if len(in.Rules) <= freeBareHosts {
 		return in
 	}
-	payer := budget.Payer{Ledger: ledger, Object: budget.Object{Kind: "Ingress", Namespace: in.namespace(), Name: in.Name, Created: in.Created}}
+	payer := budget.Payer{Ledger: ledger, Kind: "Ingress", Namespace: in.namespace(), Name: in.Name, Created: in.Created}
 	allowance := payer.Allowance("hosts without paths")
 	allowance.Pay(0, freeBareHosts*budget.PerPath) // Pay takes a cost and a credit, so this is a deposit
 	var refused []int

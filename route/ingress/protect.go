@@ -2,6 +2,7 @@ package ingress
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"sync"
 
@@ -208,7 +209,7 @@ type candidate struct {
 }
 
 func newCandidate(e *Entry, home *hostRoutes) *candidate {
-	return &candidate{Entry: e, Path: overlap.Path{Of: &e.Pattern}, home: home}
+	return &candidate{Entry: e, Of: &e.Pattern, home: home}
 }
 
 // hostRoutes are the entries of one host.
@@ -246,10 +247,7 @@ func (h *hostRoutes) index() *overlap.Index[*candidate] {
 // routeTo returns the first route of h with a valid backend that leads to a target, or nil.
 func (h *hostRoutes) routeTo(to Target) *candidate {
 	if h.leadsTo == nil {
-		h.leadsTo = make(map[Target]*candidate)
-		for target, r := range h.targets {
-			h.leadsTo[target] = r
-		}
+		h.leadsTo = maps.Collect(h.targets)
 	}
 	return h.leadsTo[to]
 }

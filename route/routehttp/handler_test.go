@@ -23,7 +23,7 @@ type handlerRoute = route.Route[http.Handler]
 // echo answers with the request's Pattern, and with the path values that have the names a to e.
 var echo = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 	fmt.Fprint(w, r.Pattern)
-	for _, name := range strings.Split("abcde", "") {
+	for name := range strings.SplitSeq("abcde", "") {
 		if value := r.PathValue(name); value != "" {
 			fmt.Fprintf(w, " %s=%s", name, value)
 		}

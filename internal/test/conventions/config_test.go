@@ -59,7 +59,7 @@ func TestPlainStructsCanBeEmbedded(t *testing.T) {
 		var got config
 		require.NoError(t, decode([]byte(`{"path": "/a", "type": "Exact", "scheme": "https", "weight": 2, "own": "x"}`), &got), format)
 		assert.Equal(t, config{
-			Pattern: route.Pattern{Path: "/a", Type: route.Exact}, Conditions: route.Conditions{Scheme: "https"}, Backend: split.Backend{Weight: 2}, Own: "x",
+			Path: "/a", Type: route.Exact, Scheme: "https", Weight: 2, Own: "x",
 		}, got, format)
 	}
 	for _, plain := range []any{

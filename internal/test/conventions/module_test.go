@@ -113,7 +113,7 @@ func TestLinkedConsumer(t *testing.T) {
 	if !slices.Contains(modules, repo.Module) {
 		t.Errorf("the consumer's packages are of %q, want %s among them", modules, repo.Module)
 	}
-	for _, p := range strings.Fields(run("list", "-deps", ".")) {
+	for p := range strings.FieldsSeq(run("list", "-deps", ".")) {
 		if p == "net/http" {
 			t.Error("a program that imports the core packages links net/http: keep that in rewrite/rewritehttp")
 		}

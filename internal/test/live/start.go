@@ -76,10 +76,11 @@ func Start(t testing.TB, addr, dir, config, path string, args ...string) *os.Pro
 func StartNginx(t testing.TB, addr, servers, path string) *os.Process {
 	t.Helper()
 	dir := t.TempDir()
-	config := "daemon off;\nmaster_process off;\npid " + dir + "/pid;\nerror_log stderr;\n" +
-		"events { worker_connections 64; }\nhttp {\naccess_log off;\nserver_names_hash_bucket_size 128;\n"
+	var config strings.Builder
+	config.WriteString("daemon off;\nmaster_process off;\npid " + dir + "/pid;\nerror_log stderr;\n" +
+		"events { worker_connections 64; }\nhttp {\naccess_log off;\nserver_names_hash_bucket_size 128;\n")
 	for _, temp := range []string{"client_body", "proxy", "fastcgi", "uwsgi", "scgi"} {
-		config += fmt.Sprintf("%s_temp_path %s/%s;\n", temp, dir, temp)
+		fmt.Fprintf(&config, "%s_temp_path %s/%s;\n", temp, dir, temp)
 	}
-	return Start(t, addr, dir, config+servers+"}\n", path, "-p", dir, "-c", "%s", "-e", "stderr")
+	return Start(t, addr, dir, config.String()+servers+"}\n", path, "-p", dir, "-c", "%s", "-e", "stderr")
 }

@@ -35,8 +35,8 @@ func manualYAML(t *testing.T, page, heading string) string {
 func TestManualYAMLOfAMesh(t *testing.T) {
 	labels := map[string]map[string]string{"platform": {"shared": "true"}}
 	entries := []visibility.Entry{
-		{Ref: visibility.Ref{Namespace: "platform", Name: "mail"}, Hosts: []string{"mail.example"}},
-		{Ref: visibility.Ref{Namespace: "team-a", Name: "db"}, Hosts: []string{"db.example"}},
+		{Namespace: "platform", Name: "mail", Hosts: []string{"mail.example"}},
+		{Namespace: "team-a", Name: "db", Hosts: []string{"db.example"}},
 	}
 	for _, tt := range []struct {
 		file        string
@@ -88,7 +88,7 @@ func TestManualYAMLOfRoutesBackendsAndServices(t *testing.T) {
 	assert.Equal(t, []split.Backend{{Name: "stable", Weight: 90}, {Name: "canary", Weight: 10}}, backends)
 
 	db := visibility.Entry{
-		Ref:   visibility.Ref{Namespace: "team-a", Name: "db"},
+		Namespace: "team-a", Name: "db",
 		Hosts: []string{"db.example"}, Addresses: []netip.Prefix{netip.MustParsePrefix("192.0.2.7/32")},
 		ExportTo: []string{"."}, Created: 1767225600,
 	}
@@ -122,8 +122,8 @@ func TestClientWithoutANamespace(t *testing.T) {
 	require.NoError(t, err)
 	sees := func(options *visibility.IndexOptions, client, host string) bool {
 		index, err := visibility.NewIndex(resolver, nil, []visibility.Entry{
-			{Ref: visibility.Ref{Kind: visibility.Service, Namespace: "team-a", Name: "web"}, Hosts: []string{"public.example"}},
-			{Ref: visibility.Ref{Namespace: "team-a", Name: "db"}, Hosts: []string{"hidden.example"}},
+			{Kind: visibility.Service, Namespace: "team-a", Name: "web", Hosts: []string{"public.example"}},
+			{Namespace: "team-a", Name: "db", Hosts: []string{"hidden.example"}},
 		}, options)
 		require.NoError(t, err)
 		_, found := index.LookupHost(host, client)

@@ -52,7 +52,7 @@ func TestAJSONDecoderStopsAtABraceThatClosesEarly(t *testing.T) {
 
 func TestAnUnquotedTildeExportsToEveryone(t *testing.T) {
 	for setting, want := range map[string]bool{"exportto: [~]": true, "exportto: ['~']": false} {
-		db := visibility.Entry{Ref: visibility.Ref{Namespace: "team-a", Name: "db"}, Hosts: []string{"db.example"}}
+		db := visibility.Entry{Namespace: "team-a", Name: "db", Hosts: []string{"db.example"}}
 		require.NoError(t, yaml.Unmarshal([]byte(setting), &db))
 		index, err := visibility.NewIndex(visibility.Off(), nil, []visibility.Entry{db}, &visibility.IndexOptions{DataPlane: visibility.Envoy})
 		require.NoError(t, err)

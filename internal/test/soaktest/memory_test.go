@@ -39,7 +39,7 @@ func TestMemoryIsFlat(t *testing.T) {
 		t.Fatal(err)
 	}
 	index, err := visibility.NewIndex(visibility.Off(), nil, []visibility.Entry{
-		{Ref: visibility.Ref{Kind: visibility.ServiceEntry, Namespace: "n", Name: "e"}, Hosts: []string{"*.example.com"}},
+		{Kind: visibility.ServiceEntry, Namespace: "n", Name: "e", Hosts: []string{"*.example.com"}},
 	}, nil)
 	if err != nil {
 		t.Fatal(err)

@@ -20,11 +20,11 @@ type literal struct{ name, value string }
 
 func literalsOf(s *inspect.Step) (list []literal) {
 	if labels := s.URL.Host; labels != nil && !slices.ContainsFunc(labels, func(label inspect.Part) bool { return label.Group > 0 }) {
-		host := ""
+		var host strings.Builder
 		for _, label := range labels {
-			host += label.Text + "."
+			host.WriteString(label.Text + ".")
 		}
-		list = append(list, literal{value: host})
+		list = append(list, literal{value: host.String()})
 	}
 	for _, pair := range s.URL.Pairs {
 		if pair.Group == 0 {

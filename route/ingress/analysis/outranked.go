@@ -37,7 +37,7 @@ func (b *bypasses) findOutranked(s *site.Site, c *cell) {
 				continue
 			}
 			found := Bypass{Backend: to.name, Guarded: guarded, Open: open, GuardedRequest: c.request(), OpenRequest: c.request(), Outranked: true}
-			found.Path = b.pathSent(&flow{flowKey: flowKey{destination: to}, site: s, route: open}, found.OpenRequest)
+			found.Path = b.pathSent(&flow{destination: to, site: s, route: open}, found.OpenRequest)
 			if found.Path != "" {
 				found.SamePods = b.destinations(guarded)[i].own != to.own
 				b.settled[routes], b.found = true, append(b.found, found)

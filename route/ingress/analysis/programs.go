@@ -74,7 +74,7 @@ func (c *programComparison) compareChanges(m merger) {
 
 // compare compares the same hooks of both programs.
 func (c *programComparison) compare(chains [2]chain, reverse bool) {
-	q := question{scope: scope{paths: c.allPaths(cleanPaths), reverse: reverse}}.with(chains[0], chains[1])
+	q := question{paths: c.allPaths(cleanPaths), reverse: reverse}.with(chains[0], chains[1])
 	schemes := []string{"http"}
 	if q.has(usesScheme) {
 		schemes = append(schemes, "https")

@@ -239,7 +239,7 @@ func (t *trial) comparePatterns(a, b *ingress.Redirect) bool {
 	}
 	redirects := examples != nil
 	var d doubt
-	run, q := &runner{prover: t.prover}, &question{scope: scope{paths: t.paths}}
+	run, q := &runner{prover: t.prover}, &question{paths: t.paths}
 	for _, x := range results[0] {
 		for _, y := range results[1] {
 			run.compareBranches(&d, &x, &y, q)

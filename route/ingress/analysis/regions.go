@@ -61,18 +61,18 @@ func (g *pathGroup) outlines() []string {
 		return slices.DeleteFunc([]string{path, path + "/" + inspect.AnyRest}, func(outline string) bool { return outline == "" })
 	case route.Template:
 		segments, _ := pathtemplate.Parse(path)
-		outline := ""
+		var outline strings.Builder
 		for _, s := range segments {
 			switch s.Kind {
 			case pathtemplate.Literal:
-				outline += "/" + s.Text
+				outline.WriteString("/" + s.Text)
 			case pathtemplate.Param, pathtemplate.Mixed:
-				outline += "/" + inspect.AnySegment
+				outline.WriteString("/" + inspect.AnySegment)
 			case pathtemplate.Rest:
-				outline += "/" + inspect.AnyRest
+				outline.WriteString("/" + inspect.AnyRest)
 			}
 		}
-		return []string{outline}
+		return []string{outline.String()}
 	}
 	beginning := ""
 	if parsed, err := regex.Parse(g.expr); err == nil && parsed.Anchored() {

@@ -90,11 +90,12 @@ type Request struct {
 
 // String returns the method, URL and headers in one line.
 func (r Request) String() string {
-	text := headers{&r}.Method() + " " + r.URL.String()
+	var text strings.Builder
+	text.WriteString(headers{&r}.Method() + " " + r.URL.String())
 	for _, h := range r.Headers {
-		text += "  " + h[0] + ": " + h[1]
+		text.WriteString("  " + h[0] + ": " + h[1])
 	}
-	return text
+	return text.String()
 }
 
 // ForSite returns r as [site.Site.Decide] and [site.Site.Explain] take it.

@@ -34,7 +34,7 @@ func (r *runner) labelOf(name hostName, i int) string {
 	case name.cut == wholeName:
 		return absent
 	}
-	return r.placeholder(value{field: field{label: name.cut + i - len(tail)}})
+	return r.placeholder(value{label: name.cut + i - len(tail)})
 }
 
 // withSuffix returns the name with a suffix in place of its last n labels.

@@ -180,7 +180,7 @@ func redirectBy(read func(*redirect, string) *fault) func(*settings, dialect.Val
 			s.reject(CodeRedirect, v.Key, faultAt(0, "%s is also set, and a request can only be redirected once: remove one", s.redirect.key))
 			return
 		}
-		s.redirect = &redirect{Redirect: ingress.Redirect{Status: 302}, key: v.Key, allowed: s.opts.RedirectHosts}
+		s.redirect = &redirect{Status: 302, key: v.Key, allowed: s.opts.RedirectHosts}
 		if f := s.redirect.set(read, v.Raw, s.c); f != nil {
 			s.reject(CodeRedirect, v.Key, f)
 		} else if s.redirect.FromQuery != "" && len(s.redirect.Hosts) == 0 {

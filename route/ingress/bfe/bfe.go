@@ -52,7 +52,7 @@ type translator struct {
 }
 
 func (o *Options) translate(in *ingress.Ingress, c *ingress.Cluster) (out ingress.Translation) {
-	t := translator{settings: settings{opts: o, in: in, c: c}}
+	t := translator{opts: o, in: in, c: c}
 	t.Out, t.Table = &out, table
 	paths := t.Open(in, c)
 	t.Apply(&t.settings)

@@ -43,8 +43,8 @@ func TestCommands(t *testing.T) {
 			}
 			assert.Equal(t, row.Ours == "", row.Why == "", "a row has a reason exactly if the two differ")
 			want, code, _ := strings.Cut(want, " bfe-")
-			if strings.HasPrefix(want, "bfe-") {
-				code = strings.TrimPrefix(want, "bfe-")
+			if after, ok := strings.CutPrefix(want, "bfe-"); ok {
+				code = after
 			}
 			if code != "" {
 				require.Len(t, problems, 1)

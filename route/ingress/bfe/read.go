@@ -10,7 +10,6 @@ import (
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/internal/class"
-	"github.com/readdress/readdress/route/ingress/internal/dialect"
 	"github.com/readdress/readdress/route/ingress/internal/export"
 )
 
@@ -39,7 +38,7 @@ type ReadOptions struct {
 func Read(data []byte, opts *ReadOptions) ([]ingress.Entry, []ingress.Problem) {
 	opts = cmp.Or(opts, new(ReadOptions))
 	var out ingress.Translation
-	r := &reader{Report: dialect.Report{Out: &out}, c: &ingress.Cluster{Rewrite: opts.Rewrite, Table: cmp.Or(opts.Table, new(route.Options))}}
+	r := &reader{Out: &out, c: &ingress.Cluster{Rewrite: opts.Rewrite, Table: cmp.Or(opts.Table, new(route.Options))}}
 	if root, err := parseJSON(string(data)); err != nil {
 		r.fail(CodeSyntax, err.Offset, "%v", err)
 	} else if m, ok := r.object(root, "Version", "Config"); ok {

@@ -45,7 +45,7 @@ func (r requestCase) url() *rewrite.URL {
 }
 
 func (r requestCase) cookie(name string) (string, bool) {
-	for _, pair := range strings.Split(r.headers["Cookie"], "; ") {
+	for pair := range strings.SplitSeq(r.headers["Cookie"], "; ") {
 		if key, value, ok := strings.Cut(pair, "="); ok && key == name {
 			return value, true
 		}
@@ -75,7 +75,7 @@ func evaluate(x *expr, r requestCase) bool {
 	}
 	arg := func(i int) string { return x.values[i].text }
 	anyOf := func(list, s string, fold bool, test func(s, p string) bool) bool {
-		for _, p := range strings.Split(list, "|") {
+		for p := range strings.SplitSeq(list, "|") {
 			if test(s, p) || fold && test(strings.ToUpper(s), strings.ToUpper(p)) {
 				return true
 			}

@@ -4,6 +4,7 @@ package bfe_test
 
 import (
 	"fmt"
+	"maps"
 	"strings"
 	"testing"
 
@@ -132,9 +133,7 @@ func TestWeightsBackends(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			annotations := map[string]string{"balance.weight": value}
-			for key, value := range c.annotations {
-				annotations[key] = value
-			}
+			maps.Copy(annotations, c.annotations)
 			in := manifest(t, annotations, paths...)
 			in.Default = &ingress.BackendRef{Service: c.fallback, Port: 80}
 			if name == "default backends" {

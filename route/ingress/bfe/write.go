@@ -43,7 +43,7 @@ type WriteOptions struct {
 // Unlike a table, BFE does not take a Host with a final dot for the host without it,
 // so it applies none of that host's rules to such a request.
 func Write(entries []ingress.Entry, opts *WriteOptions) ([]byte, []ingress.Problem) {
-	w := writer{Report: dialect.Report{Out: new(ingress.Translation)}, opts: cmp.Or(opts, new(WriteOptions))}
+	w := writer{Out: new(ingress.Translation), opts: cmp.Or(opts, new(WriteOptions))}
 	w.sections = sectionsOf(w.opts.Sections, &w.Report)
 	order, _ := export.Order(entries, nil)
 	for _, i := range order {

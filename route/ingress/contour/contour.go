@@ -39,7 +39,7 @@ func (rw *rewriter) Rewrite(list []*ingress.Ingress, c *ingress.Cluster) (t ingr
 		if in == nil {
 			continue
 		}
-		*s = settings{Reader: dialect.Reader[*settings]{Report: dialect.Report{Out: &t}, Table: table, Verbatim: true}}
+		*s = settings{Out: &t, Table: table, Verbatim: true}
 		paths := s.Open(in, c)
 		s.Apply(s)
 		for i := range paths {

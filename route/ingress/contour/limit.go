@@ -31,8 +31,8 @@ func parts(v reflect.Value) (n int) {
 			n += 1 + parts(v.Index(i))
 		}
 	case reflect.Struct:
-		for i := range v.NumField() {
-			n += parts(v.Field(i))
+		for _, field := range v.Fields() {
+			n += parts(field)
 		}
 	}
 	return n

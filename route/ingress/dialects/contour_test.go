@@ -2,6 +2,7 @@ package dialects_test
 
 import (
 	"fmt"
+	"maps"
 	"net/http"
 	"net/http/httptest"
 	"slices"
@@ -41,9 +42,7 @@ func compileContour(t *testing.T, opts *dialects.Options, classes map[string]str
 	var set manifests.Set
 	require.NoError(t, set.Read("test.yaml", strings.NewReader(strings.Join(objects, "\n---\n"))))
 	cluster := set.Cluster()
-	for class, dialect := range classes {
-		cluster.Classes[class] = dialect
-	}
+	maps.Copy(cluster.Classes, classes)
 	return dialects.ObjectsOf(&set, opts).Compile(cluster, opts)
 }
 

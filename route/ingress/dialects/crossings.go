@@ -134,7 +134,7 @@ func newTenant(in *ingress.Ingress, rewriter string) *tenant {
 func furtherHosts(name, value string, own []string) (hosts []string) {
 	switch name {
 	case "server-alias", "host-aliases", "redirect-from":
-		for _, alias := range strings.Fields(strings.ReplaceAll(value, ",", " ")) {
+		for alias := range strings.FieldsSeq(strings.ReplaceAll(value, ",", " ")) {
 			hosts = append(hosts, hostKey(alias))
 		}
 	case wwwRedirect:

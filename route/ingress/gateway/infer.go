@@ -13,8 +13,8 @@ import (
 func (a *attacher) infer(set map[*AttachedListener]bool, at field, r *HTTPRoute, p ParentRef) {
 	if a.inferred == nil {
 		a.inferred = []AttachedListener{
-			{Listener: Listener{Name: "http", Port: 80, Protocol: "HTTP"}},
-			{Listener: Listener{Name: "https", Port: 443, Protocol: "HTTPS"}},
+			{Name: "http", Port: 80, Protocol: "HTTP"},
+			{Name: "https", Port: 443, Protocol: "HTTPS"},
 		}
 	}
 	scheme := ""

@@ -25,7 +25,7 @@ import (
 )
 
 func (r *HTTPRoute) payer(ledger *budget.Ledger) budget.Payer {
-	return budget.Payer{Ledger: ledger, Object: budget.Object{Kind: routeKind, Namespace: r.namespace(), Name: r.Name, Created: r.Created}}
+	return budget.Payer{Ledger: ledger, Kind: routeKind, Namespace: r.namespace(), Name: r.Name, Created: r.Created}
 }
 
 // credit returns what the matches of r may cost without drawing on the budget. Matches beyond the API's limit

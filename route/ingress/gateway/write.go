@@ -61,7 +61,7 @@ type Extra struct {
 // controller's default is not reported.
 func Write(entries []ingress.Entry, opts *WriteOptions) ([]*HTTPRoute, []ingress.Problem) {
 	w := writer{
-		Report: dialect.Report{Out: new(ingress.Translation)}, opts: cmp.Or(opts, new(WriteOptions)),
+		Out: new(ingress.Translation), opts: cmp.Or(opts, new(WriteOptions)),
 		byKey: make(map[groupKey]*group), byHost: make(map[string][]*group), catchAll: make(map[string]bool), names: make(map[string]int),
 	}
 	_, rank := export.Order(entries, nil)

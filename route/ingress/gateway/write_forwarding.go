@@ -105,7 +105,7 @@ func (d *draft) corsFilter() []Filter {
 // corsList splits a list into distinct items. A "*" replaces all others.
 func corsList(text string) (items []string) {
 	seen := make(map[string]bool)
-	for _, item := range strings.Fields(strings.ReplaceAll(text, ",", " ")) {
+	for item := range strings.FieldsSeq(strings.ReplaceAll(text, ",", " ")) {
 		if !seen[item] {
 			items, seen[item] = append(items, item), true
 		}

@@ -150,8 +150,8 @@ func (w *rewriter) newReader(in *ingress.Ingress, community bool, c *ingress.Clu
 // Ingress again.
 func (w *rewriter) share(list []*ingress.Ingress, c *ingress.Cluster, out *ingress.Translation) *shared {
 	all := &shared{
-		locations: locations{profile: w.profile, cluster: c, out: out, list: make([]location, 0, cap(out.Entries))},
-		hosts:     make(sharedHosts), backends: make(map[backendKey]*sharedBackend), techMap: w.techMap,
+		profile: w.profile, cluster: c, out: out, list: make([]location, 0, cap(out.Entries)),
+		hosts: make(sharedHosts), backends: make(map[backendKey]*sharedBackend), techMap: w.techMap,
 		rejections:  make(map[ingress.Source]*rejection),
 		techEffects: snippet.HAProxyRejections(configured(w.techMap, "backend-config-snippet")).Effects(),
 	}

@@ -67,9 +67,10 @@ func readTechRate(p *policyReader) policy.Spec {
 	if !ok {
 		p.Refuse(period.Origin(), "%.64q is not a valid period: write %s", period.Text, techTimeout.Want)
 	}
-	return &policy.RateLimit{Requests: n, Seconds: float64(milliseconds) / 1000, Burst: n, Limit: policy.Limit{
+	return &policy.RateLimit{
+		Requests: n, Seconds: float64(milliseconds) / 1000, Burst: n,
 		Scope: p.Scope(), Exempt: readNetworks(p, p.Option("rate-limit-whitelist")), Status: p.Number(p.Option("rate-limit-status-code"), 403),
-	}}
+	}
 }
 
 func readCommunityRate(p *policyReader) policy.Spec {

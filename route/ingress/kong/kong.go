@@ -67,8 +67,7 @@ func (w *rewriter) Rewrite(list []*ingress.Ingress, c *ingress.Cluster) ingress.
 		if in == nil {
 			continue
 		}
-		r = reader{cluster: c, compat: w.compat}
-		r.Reader = dialect.Reader[*reader]{Report: dialect.Report{Out: &t}, Table: annotations, Handled: w.handled, Verbatim: true}
+		r = reader{Out: &t, Table: annotations, Handled: w.handled, Verbatim: true, cluster: c, compat: w.compat}
 		r.translate(in)
 		ranks.add(in, &r)
 		budgets[r.Source] = r.Budget

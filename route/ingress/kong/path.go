@@ -35,7 +35,7 @@ var pathField = rewrite.Origin{Key: "path"}
 // path writes the entries of one path.
 func (r *reader) path(p *ingress.PathRule) {
 	l := location{
-		Report: dialect.Report{Out: r.Out, Source: p.Source}, settings: r.settings, compat: r.compat,
+		Out: r.Out, Source: p.Source, settings: r.settings, compat: r.compat,
 		budget: r.Budget, shared: r.shared, rule: p,
 	}
 	l.Include(&r.Report)

@@ -179,7 +179,7 @@ func TestCiphersAgainstOpenSSL(t *testing.T) {
 	parse := func(list string) []uint16 {
 		return nginx.ListenerOf(&ingress.ConfigMap{Data: values{"ssl-ciphers": list}}).Ciphers
 	}
-	for _, list := range strings.Fields(`HIGH:!aNULL EECDH+AESGCM:EDH+AESGCM ALL:!SHA1:!kRSA ALL:-AES256:ECDSA:+RSA !AES128:aRSA
+	for list := range strings.FieldsSeq(`HIGH:!aNULL EECDH+AESGCM:EDH+AESGCM ALL:!SHA1:!kRSA ALL:-AES256:ECDSA:+RSA !AES128:aRSA
 		SHA256 TLSv1 SSLv3 TLSv1.2:!CHACHA20 ECDHE-RSA-AES256-GCM-SHA384,AES128-SHA DEFAULT:@STRENGTH`) {
 		out, err := exec.Command("openssl", "ciphers", "-stdname", list).Output()
 		require.NoError(t, err)

@@ -168,7 +168,7 @@ func adviseDropIn(problems []ingress.Problem, s settings) {
 
 // standIn returns an Ingress without annotations, whose problems are the ConfigMap's.
 func (g *globals) standIn() *object {
-	o := &object{env: env{cluster: g.cluster}}
+	o := &object{cluster: g.cluster}
 	o.Report = g.Report
 	o.Table = dialect.New(dialect.Table[*object]{Controller: g.Table.Controller})
 	return o

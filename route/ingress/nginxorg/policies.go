@@ -32,7 +32,7 @@ func readRate(p *dialect.PolicyReader) policy.Spec {
 	}
 	return &policy.RateLimit{
 		Requests: n, Seconds: rateUnits[unit], Burst: 1 + p.Number(p.Option("limit-req-burst"), 0),
-		Limit: policy.Limit{Scope: p.Scope(), Status: p.Number(p.Option("limit-req-reject-code"), 0)},
+		Scope: p.Scope(), Status: p.Number(p.Option("limit-req-reject-code"), 0),
 	}
 }
 

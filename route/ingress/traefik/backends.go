@@ -88,7 +88,7 @@ func (r *backendReader) readService(s ingress.Service, annotations map[string]st
 	}
 	id := s.Namespace + "/" + s.Name
 	if _, ok := r.services[id]; !ok {
-		service := &router{Reader: dialect.Reader[*router]{Table: serviceTable, Handled: r.Handled}}
+		service := &router{Table: serviceTable, Handled: r.Handled}
 		service.Report = dialect.Report{Out: r.Out, Source: r.Source, Where: "Service " + id + ": "}
 		service.Find(onService, annotations)
 		service.Apply(service)

@@ -102,7 +102,7 @@ var somePort = route.Condition{Name: "Host", Test: route.Matches, Value: `^.*:\d
 // ^.*(?:[^0]|(?:[^8]|[^:]8)0)$.
 func otherPort(port string) route.Condition {
 	rest := "[^:]"
-	for _, digit := range strings.Split(strings.TrimLeft(port, "0"), "") {
+	for digit := range strings.SplitSeq(strings.TrimLeft(port, "0"), "") {
 		rest = "(?:[^" + digit + "]|" + rest + digit + ")"
 	}
 	return route.Condition{Name: "Host", Test: route.Matches, Value: "^.*" + rest + "$"}

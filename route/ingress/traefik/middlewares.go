@@ -82,7 +82,7 @@ type resolver struct {
 // readMiddlewares applies the listed middlewares. A missing or invalid one closes
 // the paths: Traefik disables such a router, and the middleware may be a guard.
 func (r *router) readMiddlewares(v dialect.Value) {
-	m := resolver{step: step{router: r, failure: v.Class}}
+	m := resolver{router: r, failure: v.Class}
 	for at, name := range v.Items(",") {
 		m.at = at
 		if !m.withinLimit() {

@@ -29,11 +29,12 @@ type Request struct {
 
 // String returns the method, URL and headers in one line.
 func (r *Request) String() string {
-	text := r.method() + " " + r.URL
+	var text strings.Builder
+	text.WriteString(r.method() + " " + r.URL)
 	for _, h := range r.Headers {
-		text += "  " + h.Name + ": " + h.Value
+		text.WriteString("  " + h.Name + ": " + h.Value)
 	}
-	return text
+	return text.String()
 }
 
 // A Header is a header field.

@@ -76,7 +76,7 @@ func NewMesh(config []byte, set *manifests.Set, plane visibility.DataPlane) (*Me
 	for _, o := range set.OfKind("", "Service") {
 		objects = append(objects, o)
 		entries = append(entries, visibility.Entry{
-			Ref:       visibility.Ref{Kind: visibility.Service, Namespace: o.Ref.Namespace, Name: o.Ref.Name},
+			Kind: visibility.Service, Namespace: o.Ref.Namespace, Name: o.Ref.Name,
 			Hosts:     []string{o.Ref.Name + "." + o.Ref.Namespace + ".svc.cluster.local"},
 			Addresses: clusterIPs(o),
 			ExportTo:  exportList(o),
@@ -214,7 +214,7 @@ func (m *Mesh) entry(set *manifests.Set, o *manifests.Object) (visibility.Entry,
 		return visibility.Entry{}, false
 	}
 	e := visibility.Entry{
-		Ref:   visibility.Ref{Kind: visibility.ServiceEntry, Namespace: o.Ref.Namespace, Name: o.Ref.Name},
+		Kind: visibility.ServiceEntry, Namespace: o.Ref.Namespace, Name: o.Ref.Name,
 		Hosts: from.Spec.Hosts, ExportTo: from.Spec.ExportTo, Created: created(set, o),
 	}
 	for i, text := range from.Spec.Addresses {

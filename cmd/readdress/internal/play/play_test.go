@@ -20,7 +20,7 @@ func example(t testing.TB, name string) File {
 }
 
 func query(url string, files ...File) Query {
-	return Query{Source: Source{Files: files}, Request: Request{URL: url}}
+	return Query{Files: files, URL: url}
 }
 
 func marshal(t *testing.T, v any) []byte {

@@ -81,7 +81,7 @@ func (t *Table[S]) ReadConfig(m *ingress.ConfigMap, handled []string, out *ingre
 		enforced: make(map[string]policy.Policy),
 		claimed:  make(map[claim]int),
 	}
-	r := Reader[S]{Report: Report{Out: out, Source: c.source}, Table: t, Handled: handled, Verbatim: t.Untrimmed}
+	r := Reader[S]{Out: out, Source: c.source, Table: t, Handled: handled, Verbatim: t.Untrimmed}
 	for _, key := range slices.Sorted(maps.Keys(m.Data)) {
 		r.readKey(c, key, m.Data[key])
 	}

@@ -149,7 +149,8 @@ var referents = map[string][]ingress.ObjectRef{
 // each object in it.
 func WithReferents(c *ingress.Cluster, namespace, name, value string) string {
 	const most = 64
-	text := value
+	var text strings.Builder
+	text.WriteString(value)
 	for _, ref := range referents[name] {
 		for _, item := range strings.SplitN(value, ",", most) {
 			dir, base := path.Split(strings.TrimSpace(item))
@@ -157,10 +158,10 @@ func WithReferents(c *ingress.Cluster, namespace, name, value string) string {
 			if ref.Kind == "KongClusterPlugin" {
 				ref.Namespace = "default" // as package manifests has it
 			}
-			text += Digest(c, ref)
+			text.WriteString(Digest(c, ref))
 		}
 	}
-	return text
+	return text.String()
 }
 
 // Digest returns text that changes with the configuration of an object, and does not

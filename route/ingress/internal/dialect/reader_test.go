@@ -54,7 +54,7 @@ func TestReader(t *testing.T) {
 		"guard that is off":  {keys{"new/login": "false", "new/realm": "a"}, log{"note ignored new/realm", "status=302"}, class.Served},
 		"handled":            {keys{"old/mine": "a"}, log{"status=302"}, class.Served},
 	} {
-		r := dialect.Reader[*log]{Report: dialect.Report{Out: new(ingress.Translation)}, Table: table, Handled: []string{"new/mine"}}
+		r := dialect.Reader[*log]{Out: new(ingress.Translation), Table: table, Handled: []string{"new/mine"}}
 		var problems, calls log
 		r.Find(dialect.Ingress, c.annotations)
 		r.Apply(&calls)

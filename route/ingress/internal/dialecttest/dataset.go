@@ -146,7 +146,7 @@ type finding struct {
 }
 
 func find[S any](table *dialect.Table[S], on dialect.Scope, key, value string) finding {
-	r := dialect.Reader[S]{Report: dialect.Report{Out: new(ingress.Translation)}, Table: table}
+	r := dialect.Reader[S]{Out: new(ingress.Translation), Table: table}
 	r.Find(on, map[string]string{key: value})
 	f := finding{supported: slices.Collect(r.All()) != nil, outcome: r.Outcome}
 	for _, p := range r.Out.Problems {

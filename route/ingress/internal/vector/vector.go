@@ -215,7 +215,7 @@ func (c *Case) entry(r *ingress.Result, want string) string {
 		values["upstream"], values["scheme"] = e.Backends[0].Upstream, e.Backends[0].Scheme
 	}
 	var out []string
-	for _, pair := range strings.Fields(want) {
+	for pair := range strings.FieldsSeq(want) {
 		key, _, _ := strings.Cut(pair, "=")
 		out = append(out, key+"="+values[key])
 	}
