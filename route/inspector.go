@@ -13,7 +13,7 @@ type inspector struct{}
 
 func init() { inspect.Register(inspector{}) }
 
-// An anyTable is a *Table[T] of any T. The methods of inspector need it, as they cannot have type parameters.
+// An anyTable is a *Table[T] of any T. The methods of inspector need it, because they implement an interface, and so cannot have type parameters.
 type anyTable interface {
 	matchIndex(rewrite.URL, Request) int
 	captures(expr, path string) []inspect.Capture

@@ -235,7 +235,7 @@ func checkResolve(t *testing.T, data []byte) {
 					q := visibility.Requirement{Key: one(keys)}
 					q.Operator = []visibility.Operator{visibility.In, visibility.NotIn, visibility.Exists, visibility.DoesNotExist}[s.below(4)]
 					if q.Operator == visibility.In || q.Operator == visibility.NotIn {
-						q.Values = append(subset(&s, values, 20), one(values))
+						q.Values = append(s.subset(values, 20), one(values))
 					}
 					r.NamespaceSelector.MatchExpressions = append(r.NamespaceSelector.MatchExpressions, q)
 				}

@@ -69,7 +69,7 @@ func (s *stream) below(n int) int {
 }
 
 // subset returns up to most of the items, of which there may be none.
-func subset[T any](s *stream, items []T, most int) []T {
+func (s *stream) subset[T any](items []T, most int) []T {
 	var list []T
 	for range s.below(most + 1) {
 		list = append(list, items[s.below(len(items))])
@@ -87,11 +87,11 @@ func (s *stream) entry() visibility.Entry {
 		Namespace: namesOfSmallWorld[s.below(3)],
 		Name:      fmt.Sprint("e", s.below(5)),
 		Created:   int64(s.below(3)),
-		Hosts:     subset(s, hostsOfSmallWorld, 3),
-		Addresses: subset(s, prefixesOfSmallWorld, 3),
+		Hosts:     s.subset(hostsOfSmallWorld, 3),
+		Addresses: s.subset(prefixesOfSmallWorld, 3),
 	}
 	if s.below(2) == 1 {
-		e.ExportTo = subset(s, []string{"*", ".", "~", "a", "b", "c", "d"}, 3)
+		e.ExportTo = s.subset([]string{"*", ".", "~", "a", "b", "c", "d"}, 3)
 	}
 	return e
 }

@@ -153,10 +153,9 @@ func TestAHealthCheckFollowsRedirectsOnlyWithinItsBackend(t *testing.T) {
 // namedServers starts a server for each name, which answers with the name and keeps no connection.
 func namedServers(t *testing.T, names ...string) (servers []*httptest.Server, addresses []any) {
 	for _, name := range names {
-		server := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, name) }))
+		server := httptest.NewTestServer(t, http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, name) }))
 		server.Config.SetKeepAlivesEnabled(false)
 		server.Start()
-		t.Cleanup(server.Close)
 		servers, addresses = append(servers, server), append(addresses, server.Listener.Addr().String())
 	}
 	return servers, addresses

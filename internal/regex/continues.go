@@ -21,8 +21,9 @@ func Stem(text string) string {
 		}
 	}
 	named, hasName := strings.CutSuffix(open, ">.*)")
-	if at := strings.LastIndexByte(named, '<'); hasName && at >= 0 && LeadingName(named[at+1:]) == named[at+1:] {
-		if stem, ok := strings.CutSuffix(strings.TrimSuffix(named[:at], "P"), "(?"); ok {
+	opening, name, hasBracket := strings.CutLast(named, "<")
+	if hasName && hasBracket && LeadingName(name) == name {
+		if stem, ok := strings.CutSuffix(strings.TrimSuffix(opening, "P"), "(?"); ok {
 			return stem
 		}
 	}

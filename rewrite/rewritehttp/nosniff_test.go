@@ -18,10 +18,9 @@ import (
 
 // frontOf starts a server for h, which speaks HTTP/2 if asked to.
 func frontOf(t *testing.T, h http.Handler, http2 bool) *httptest.Server {
-	front := httptest.NewUnstartedServer(h)
+	front := httptest.NewTestServer(t, h)
 	front.EnableHTTP2 = http2
 	front.StartTLS()
-	t.Cleanup(front.Close)
 	return front
 }
 

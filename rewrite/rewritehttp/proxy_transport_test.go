@@ -77,10 +77,9 @@ func TestProxyTransportHasTheDocumentedSettings(t *testing.T) {
 }
 
 func TestProxyTransportSpeaksHTTP2WithOwnRoots(t *testing.T) {
-	backend := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { fmt.Fprint(w, r.Proto) }))
+	backend := httptest.NewTestServer(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { fmt.Fprint(w, r.Proto) }))
 	backend.EnableHTTP2 = true
 	backend.StartTLS()
-	defer backend.Close()
 	transport := rewritehttp.NewProxyTransport()
 	defer transport.CloseIdleConnections()
 	transport.TLSClientConfig = &tls.Config{RootCAs: x509.NewCertPool()}
@@ -91,13 +90,12 @@ func TestProxyTransportSpeaksHTTP2WithOwnRoots(t *testing.T) {
 }
 
 func TestOtherUpgradesOverTLSNeedHTTP1(t *testing.T) {
-	backend := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	backend := httptest.NewTestServer(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		fmt.Fprint(w, r.Header.Get("Upgrade"))
 	}))
 	backend.TLS = &tls.Config{NextProtos: []string{"h2", "http/1.1"}}
 	backend.EnableHTTP2 = true
 	backend.StartTLS()
-	defer backend.Close()
 	onlyHTTP1 := new(http.Protocols)
 	onlyHTTP1.SetHTTP1(true)
 	for protocols, want := range map[*http.Protocols]string{nil: "502", onlyHTTP1: "SPDY/3.1"} {

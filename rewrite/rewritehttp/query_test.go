@@ -59,10 +59,9 @@ func TestNewProxySendsNoPairThatAParsedQueryLacks(t *testing.T) {
 }
 
 func TestNewProxyRefusesMorePairsThanTheServerParses(t *testing.T) {
-	front := httptest.NewUnstartedServer(readingQuery(rewritehttp.Mount("/app", newProxy("http://web", showTarget))))
+	front := httptest.NewTestServer(t, readingQuery(rewritehttp.Mount("/app", newProxy("http://web", showTarget))))
 	front.Config.QueryLimits.MaxValueCount = 2
 	front.Start()
-	defer front.Close()
 	for target, want := range map[string]int{"/app/?a&b": 200, "/app/?a&b&admin=1": 400} {
 		status, _ := send(t, front.Listener.Addr().String(), target)
 		assert.Equal(t, want, status, target)

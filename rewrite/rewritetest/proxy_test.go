@@ -62,10 +62,9 @@ func TestCheckProxyOptions(t *testing.T) {
 		Seed:     testseed.Of(t, 0),
 	}
 	p := rewrite.MustCompile(rules, opts.Compile)
-	s := httptest.NewUnstartedServer(rewritehttp.Middleware(p, rewrite.BeforeLocation, opts.Input, rewritehttp.Middleware(p, rewrite.Forward, nil, echo)))
+	s := httptest.NewTestServer(t, rewritehttp.Middleware(p, rewrite.BeforeLocation, opts.Input, rewritehttp.Middleware(p, rewrite.Forward, nil, echo)))
 	s.EnableHTTP2 = true
 	s.StartTLS()
-	defer s.Close()
 	opts.TLSConfig = s.Client().Transport.(*http.Transport).TLSClientConfig
 	require.NoError(t, rewritetest.CheckProxy(t.Context(), s.URL, rules, opts))
 

@@ -39,7 +39,7 @@ func (c *compiler) entry(e *Entry) (Compiled, error) {
 		}
 	}
 	c.checkPolicies(e)
-	checkSettings(c, entrySettings, e)
+	c.checkSettings(entrySettings, e)
 	return c.out, errors.Join(c.faults...)
 }
 
@@ -170,7 +170,7 @@ func (c *compiler) judge(b *Backend) *rewrite.Program {
 		c.fault("invalid_status", "%d is not the status of an error: write 400 to 599", s)
 	}
 	table := backendSettings()
-	checkSettings(c, table[:], b)
+	c.checkSettings(table[:], b)
 	if b.Weight > MaxWeight {
 		c.fault("weight", "%d is too large: write at most %d", b.Weight, MaxWeight)
 	}

@@ -133,7 +133,7 @@ func (d *Dispatcher) Dispatch(in []*Ingress, c *Cluster) *Result {
 	}
 	ledger := budget.New(c.RouteBudget)
 	budget.Carry(c, ledger)
-	return budget.Run(ledger, func() *Result { return d.translate(in, c) }).finish(c)
+	return ledger.Run(func() *Result { return d.translate(in, c) }).finish(c)
 }
 
 // translate returns what the rewriters make of the Ingresses, in one list.

@@ -90,11 +90,10 @@ func (r *Remedy) join(phrase func(o Option, inGo string) string) string {
 // that has no phrase is left out. The rest of the detail is not changed.
 func (p Problem) Reword(phrases map[Option]string) string {
 	inGo := p.Remedy.String()
-	i := strings.LastIndex(p.Detail, inGo) // text quoted from the object comes earlier
-	if inGo == "" || i < 0 {
+	before, after, found := strings.CutLast(p.Detail, inGo) // text quoted from the object comes earlier
+	if inGo == "" || !found {
 		return p.Detail
 	}
-	before, after := p.Detail[:i], p.Detail[i+len(inGo):]
 	advice := p.Remedy.join(func(o Option, _ string) string { return phrases[o] })
 	if advice == "" {
 		before = strings.TrimRight(strings.TrimSuffix(before, ", or "), ":; ")

@@ -166,7 +166,7 @@ func appendSettings[T any](list []Setting, table []setting[T], of *T, defaults [
 	return list
 }
 
-func checkSettings[T any](c *compiler, table []setting[T], of *T) {
+func (c *compiler) checkSettings[T any](table []setting[T], of *T) {
 	for i := range table {
 		if check := table[i].check; check != nil {
 			check(c, of)

@@ -181,13 +181,12 @@ func statusOf(h http.Handler, method string) int {
 // request arrives on it. closed gets a value when a connection has ended.
 func closingIdleConnections(t *testing.T) (target *url.URL, closed <-chan struct{}) {
 	type usedKey struct{}
-	server := httptest.NewUnstartedServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+	server := httptest.NewTestServer(t, http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
 		wasUsed := r.Context().Value(usedKey{}).(*atomic.Bool).Swap(true)
 		if wasUsed {
 			panic(http.ErrAbortHandler)
 		}
 	}))
-	t.Cleanup(server.Close)
 	server.Config.ConnContext = func(ctx context.Context, _ net.Conn) context.Context {
 		return context.WithValue(ctx, usedKey{}, new(atomic.Bool))
 	}

@@ -56,9 +56,7 @@ func application() http.Handler {
 
 // serving returns the URL of a server for h.
 func serving(t *testing.T, h http.HandlerFunc) *url.URL {
-	server := httptest.NewUnstartedServer(h)
-	t.Cleanup(server.Close)
-	return started(server)
+	return started(httptest.NewTestServer(t, h))
 }
 
 func startApplication(t *testing.T) *url.URL { return serving(t, application().ServeHTTP) }

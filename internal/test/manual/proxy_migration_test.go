@@ -91,12 +91,11 @@ func TestStripPrefixBecomesAMount(t *testing.T) {
 }
 
 func TestAnAssignedHostBecomesARule(t *testing.T) {
-	backend := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	backend := httptest.NewTestServer(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Seen-Host", r.Host)
 		w.Header().Set("Seen-Prefix", r.Header.Get("X-Forwarded-Prefix"))
 		w.Header().Set("Location", "http://"+r.Host+r.FormValue("to"))
 	}))
-	defer backend.Close()
 	target := started(backend)
 	proxy := rewritehttp.NewProxy(target)
 	assigning := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

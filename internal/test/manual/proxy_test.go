@@ -21,9 +21,7 @@ import (
 
 // answering returns a server, not yet started, that answers with a part of each request.
 func answering(t *testing.T, part func(*http.Request) string) *httptest.Server {
-	server := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { fmt.Fprint(w, part(r)) }))
-	t.Cleanup(server.Close)
-	return server
+	return httptest.NewTestServer(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { fmt.Fprint(w, part(r)) }))
 }
 
 func started(server *httptest.Server) *url.URL {

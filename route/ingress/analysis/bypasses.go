@@ -86,7 +86,7 @@ func Bypasses(s *site.Site, opts *Options) Report[Bypass] {
 		}
 		delete(b.flows, target)
 	}
-	return newReport(b.prover, b.found)
+	return b.prover.newReport(b.found)
 }
 
 // bypasses is the state of one call of Bypasses.

@@ -227,7 +227,7 @@ func (x *explorer) dividePaths(groups []pathGroup) iter.Seq2[*pathSet, []int] {
 // setOf returns the paths of c, with the same pointer each time. The pointer is part of cache keys,
 // so hosts with the same path patterns can share the results of comparisons.
 func (p *prover) setOf(c *regular.Cell) *pathSet {
-	return remember(p, c, func() *pathSet { return &pathSet{c.Example, c.Texts} })
+	return p.remember(c, func() *pathSet { return &pathSet{c.Example, c.Texts} })
 }
 
 // divideAtOnce divides the paths of a host with one automaton for all its groups.

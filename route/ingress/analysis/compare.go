@@ -34,7 +34,7 @@ func Compare(a, b *site.Site, opts *Options) Report[Difference] {
 	for _, h := range c.hosts() {
 		c.explore(h, c.visit)
 	}
-	report := newReport(c.prover, c.found)
+	report := c.prover.newReport(c.found)
 	report.Examples = c.examples
 	return report
 }

@@ -53,7 +53,7 @@ func (r *runner) pathsCutOnlyBy(x, y *branch) (paths []string) {
 // cutBy returns a Machine that accepts the paths in which a capture or a match of c has an edge inside an escape.
 func (p *prover) cutBy(c cutter) regular.Machine {
 	type key string
-	return remember(p, key(fmt.Sprint(c.all, c.groups, c.expr)), func() regular.Machine {
+	return p.remember(key(fmt.Sprint(c.all, c.groups, c.expr)), func() regular.Machine {
 		marking := p.compile(c.expr).MarkEdges(c.groups, c.all, &p.budget)
 		return p.texts(domain{without: regular.Edge}).Then(marking, &p.budget).Then(p.texts(domain{with: cutEscape}), &p.budget)
 	})

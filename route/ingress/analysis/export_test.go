@@ -25,7 +25,7 @@ func CompareChanges(a, b *rewrite.Program, opts *Options) Report[Difference] {
 	if c.reason != "" {
 		c.gaps = []Gap{{Reason: c.reason}}
 	}
-	return newReport(c.prover, c.found)
+	return c.prover.newReport(c.found)
 }
 
 // SpoilSteps passes each step that the analysis reads through spoil, until the test ends.

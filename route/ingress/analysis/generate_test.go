@@ -18,7 +18,7 @@ import (
 )
 
 // A genome is a list of random numbers, the genes, from which a configuration is built. Each call
-// of oneOf uses the next gene to pick an option: with the gene 4, oneOf(g, "a", "b", "c") is "b".
+// of oneOf uses the next gene to pick an option: with the gene 4, g.oneOf("a", "b", "c") is "b".
 // Two genomes that differ in one gene therefore give configurations that differ in one choice.
 type genome struct {
 	genes []int
@@ -39,15 +39,15 @@ func newGenomes(seed uint64, size int) (a, b *genome) {
 	return &genome{genes: genes}, &genome{genes: mutated}
 }
 
-func oneOf[T any](g *genome, options ...T) T {
+func (g *genome) oneOf[T any](options ...T) T {
 	g.at++
 	return options[g.genes[g.at-1]%len(options)]
 }
 
 // sometimes is like oneOf, but returns the zero value rarity times as often as all options
 // together.
-func sometimes[T any](g *genome, rarity int, options ...T) T {
-	return oneOf(g, append(make([]T, rarity*len(options)), options...)...)
+func (g *genome) sometimes[T any](rarity int, options ...T) T {
+	return g.oneOf(append(make([]T, rarity*len(options)), options...)...)
 }
 
 var actions = []rewrite.Action{
@@ -75,7 +75,7 @@ var ruleOptions = &rewrite.Options{AllowedHosts: []string{"a"}}
 // of them are left out.
 func (g *genome) rules(n, rarity int, hooks ...rewrite.Hook) (rules []rewrite.Rule) {
 	for range n {
-		action, last, hook := sometimes(g, rarity, actions...), sometimes(g, 4, true), oneOf(g, hooks...)
+		action, last, hook := g.sometimes(rarity, actions...), g.sometimes(4, true), g.oneOf(hooks...)
 		if last && !strings.Contains(action.Op().String(), "Query") {
 			action = rewrite.Last(action)
 		}
@@ -87,13 +87,13 @@ func (g *genome) rules(n, rarity int, hooks ...rewrite.Hook) (rules []rewrite.Ru
 }
 
 func (g *genome) pattern() route.Pattern {
-	p := oneOf(g, []route.Pattern{
+	p := g.oneOf([]route.Pattern{
 		{Path: "/"}, {Path: "/", Type: route.Template}, {Path: "/.*", Type: route.Regex}, {Path: "/"}, {Path: "/a"}, {Path: "/a(/|$)", Type: route.RegexFirst}, {Path: `/a\b`, Type: route.Regex},
 		{Path: "/a", Type: route.TextPrefix}, {Path: "/a", Type: route.Exact}, {Path: "/a/{$}", Type: route.Template}, {Path: "/a/{x}", Type: route.Template}, {Path: "/a/[^/]+$", Type: route.Regex},
 		{Path: "/a/{x}b", Type: route.Template}, {Path: "/a/{x}a", Type: route.Template}, {Path: "/a/[^/]+b$", Type: route.Regex}, {Path: "/a{x}/", Type: route.Template},
 		{Path: "/a/b"}, {Path: "/.*/b", Type: route.RegexFirst}, {Path: "/.*b$", Type: route.RegexFirst}, {Path: "/b"}, {Path: "/%2F"}, {Path: "/%2f(/|$)", Type: route.Regex}, {Path: "/...$", Type: route.Regex},
 	}...)
-	p.Host, p.Priority = oneOf(g, "h.test", "h.test", "h.test", "*.test", "", "*.w.test"), sometimes(g, 3, 1)
+	p.Host, p.Priority = g.oneOf("h.test", "h.test", "h.test", "*.test", "", "*.w.test"), g.sometimes(3, 1)
 	return p
 }
 
@@ -101,7 +101,7 @@ func (g *genome) conditions() route.Conditions {
 	is := func(name string, test route.Test, value string) []route.Condition {
 		return []route.Condition{{Name: name, Test: test, Value: value}}
 	}
-	return sometimes(g, 1, []route.Conditions{
+	return g.sometimes(1, []route.Conditions{
 		{Scheme: "https"}, {Methods: []string{"GET", "HEAD", "POST"}}, {Methods: []string{"GET"}},
 		{Headers: is("x", route.Equals, "1")}, {Headers: is("X", route.Matches, "1")}, {Headers: is("X", route.BeginsWith, "1")}, {Headers: is("X", route.Present, "")}, {Headers: is("X", route.NotEquals, "1")},
 		{Cookies: is("c", route.Present, "")}, {Cookies: is("c", route.Equals, "1")}, {Headers: is("Cookie", route.Matches, "(.*; )?c=1(;.*)?")}, {Headers: is("Cookie", route.Equals, "c=1")},
@@ -119,18 +119,18 @@ func guard(value string) policy.List {
 
 func (g *genome) entry() ingress.Entry {
 	e := ingress.Entry{Pattern: g.pattern(), When: g.conditions(), Rules: g.rules(1, 0, rewrite.AfterLocation)}
-	e.Backends = oneOf(g, [][]ingress.Backend{
+	e.Backends = g.oneOf([][]ingress.Backend{
 		{backend("s", 1)}, {backend("s", 1), backend("s", 2)}, {backend("s", 1), backend("t", 0)}, {backend("s", 1), backend("t", 2)}, {backend("t", 4), backend("s", 2)}, {backend("t", 1), backend("s", 1)},
 	}...)
 	e.Backends[0].Rules = g.rules(1, 5, rewrite.Forward)
-	if oneOf(g, false, true) {
+	if g.oneOf(false, true) {
 		e.Rules = nil
 	}
-	e.Redirect = sometimes(g, 2, []*ingress.Redirect{
+	e.Redirect = g.sometimes(2, []*ingress.Redirect{
 		{Rules: e.Rules, ListenerPort: true}, {Rules: e.Rules}, {Rules: e.Rules, StatusOther: 307}, {Rules: e.Rules, StatusOther: 307, OnlyGET: true}, {Location: "http://h.test/a"}, {FromQuery: "q"},
 		{Pattern: "^http://[^/]*/a(.*)", Template: "https://n.test/$1"}, {Pattern: "^http://.*?/a(.*)$", Template: "https://n.test/${1}"}, {Pattern: "^http://.*/a(.*)", Template: "https://n.test/$1"},
 	}...)
-	oneOf(g, func() {}, func() {}, func() {}, func() {},
+	g.oneOf(func() {}, func() {}, func() {}, func() {},
 		func() { e.Policies = guard("a") }, func() { e.Policies = guard("b") }, func() { e.Close("test") }, func() { e.Respond(403, "") }, func() {},
 		func() { e.Timeouts.Read = time.Second }, func() {}, func() { e.ResponseHeaders = []ingress.HeaderOp{{Name: "X", Value: "1"}} },
 		func() { e.SendPrefix, e.Verbatim = true, ingress.Verbatim{Location: true, CookiePath: true} },
@@ -148,10 +148,10 @@ const worldGenes = 4*15 + 1
 func (g *genome) world() (s *site.Site, text string) {
 	var entries [2][]ingress.Entry
 	for range 4 {
-		part := oneOf(g, 0, 0, 0, 1, 1)
+		part := g.oneOf(0, 0, 0, 1, 1)
 		entries[part] = append(entries[part], g.entry())
 	}
-	listener := oneOf(g, []site.Listener{{Scheme: "http", Port: 80}, {Scheme: "http", Port: 80, Host: "l.test"}, {Scheme: "http", Port: 8080}, {Scheme: "https", Port: 443}}...)
+	listener := g.oneOf([]site.Listener{{Scheme: "http", Port: 80}, {Scheme: "http", Port: 80, Host: "l.test"}, {Scheme: "http", Port: 8080}, {Scheme: "https", Port: 443}}...)
 	return newWorld(entries, listener)
 }
 

@@ -32,7 +32,7 @@ func ComparePrograms(a, b *rewrite.Program, opts *Options) Report[Difference] {
 	if c.reason == tooComplex || c.reason != "" && c.found == nil {
 		c.gaps = []Gap{{Reason: c.reason + change}}
 	}
-	return newReport(c.prover, c.found)
+	return c.prover.newReport(c.found)
 }
 
 type programComparison struct {

@@ -23,25 +23,25 @@ import (
 // often match the same URLs.
 type drawing struct{ *rand.Rand }
 
-func draw[T any](d drawing, options ...T) T { return options[d.IntN(len(options))] }
+func (d drawing) draw[T any](options ...T) T { return options[d.IntN(len(options))] }
 
 // rewriteURL returns a random RewriteURL action. Each "@" in the target is replaced by a literal or
 // by a variable of the source, so that "/b/@" becomes "/b/a" or "/b/{x}".
 func (d drawing) rewriteURL() rewrite.Action {
-	from := draw(d, "", "", "", "h.test", "x.w.test", "{h}.test", "{h}.w.test") +
-		draw(d, "/a", "/b", "/a/b", "/{$}", "/", "/a/", "/a/{x}", "/{x}/b", "/{x}/{y}", "/a/{x...}") +
-		draw(d, "", "", "", "?q=1", "?q=2", "?q={v}", "?r={v}", "?q=1&r={v}", "?r=")
+	from := d.draw("", "", "", "h.test", "x.w.test", "{h}.test", "{h}.w.test") +
+		d.draw("/a", "/b", "/a/b", "/{$}", "/", "/a/", "/a/{x}", "/{x}/b", "/{x}/{y}", "/a/{x...}") +
+		d.draw("", "", "", "?q=1", "?q=2", "?q={v}", "?r={v}", "?q=1&r={v}", "?r=")
 	values := []string{"a", "b"}
 	for _, name := range []string{"h", "x", "y", "v"} {
 		if strings.Contains(from, "{"+name) {
 			values = append(values, "{"+name+"}", "{"+name+"}")
 		}
 	}
-	to := draw(d, "", "", "", "", "h.test", "n.test:81", "@.w.test") +
-		draw(d, "/a", "/@", "/b/@", "/b/", "/@/@", "/a/@.c", "/%41/@") +
-		draw(d, "", "", "", "?", "?q=@", "?r=@", "?s=@&q=1")
+	to := d.draw("", "", "", "", "h.test", "n.test:81", "@.w.test") +
+		d.draw("/a", "/@", "/b/@", "/b/", "/@/@", "/a/@.c", "/%41/@") +
+		d.draw("", "", "", "?", "?q=@", "?r=@", "?s=@&q=1")
 	for strings.Contains(to, "@") {
-		to = strings.Replace(to, "@", draw(d, values...), 1)
+		to = strings.Replace(to, "@", d.draw(values...), 1)
 	}
 	return rewrite.RewriteURL(from, to)
 }
@@ -57,11 +57,11 @@ func (d drawing) rule() rewrite.Rule {
 	case 0, 1, 2:
 		action = d.rewriteURL()
 	case 3, 4:
-		action = draw(d, queryActions...)
+		action = d.draw(queryActions...)
 	case 5:
 		action = rewrite.LowerPath()
 	default:
-		action = draw(d, actions...)
+		action = d.draw(actions...)
 		if action.String() == `ReplacePathRegex("a*", ".")` { // Apply refuses nearly all that it makes
 			action = rewrite.LowerPath()
 		}
@@ -69,14 +69,14 @@ func (d drawing) rule() rewrite.Rule {
 	if d.IntN(4) == 0 && !strings.Contains(action.Op().String(), "Query") {
 		action = rewrite.Last(action)
 	}
-	return rewrite.Rule{Hook: draw(d, rewrite.BeforeLocation, rewrite.Forward, 0, 0, 0, 0, 0, 0), Action: action}
+	return rewrite.Rule{Hook: d.draw(rewrite.BeforeLocation, rewrite.Forward, 0, 0, 0, 0, 0, 0), Action: action}
 }
 
 // listed returns a random Last rule, as a list of old addresses would have it.
 func (d drawing) listed() rewrite.Rule {
 	action := d.rewriteURL()
 	if d.IntN(5) == 0 {
-		action = draw(d,
+		action = d.draw(
 			rewrite.TrimPathPrefix("/a"), rewrite.ReplacePathPrefix("/a/b", "/b"), rewrite.TrimPathText("/b"), rewrite.RewritePath("^/a/?$", "/b"),
 			rewrite.RewritePath("^/a/([^/]+)$", "/b/$1"), rewrite.RewritePath("(?i)^/b/(.*)", "/$1"), rewrite.RewritePathTemplate("/{x}/a", "/b?q={x}"))
 	}
@@ -131,7 +131,7 @@ func longListPair(d drawing) [2][]rewrite.Rule {
 	before, after := d.several(d.IntN(4)/3, d.rule), d.several(d.IntN(4)/3, d.rule)
 	pair := [2][]rewrite.Rule{slices.Concat(before, rules, after), nil}
 	if d.IntN(8) == 0 {
-		pair[1] = slices.Insert(slices.Clone(pair[0]), draw(d, 0, d.IntN(len(rules)), len(pair[0])), d.rule())
+		pair[1] = slices.Insert(slices.Clone(pair[0]), d.draw(0, d.IntN(len(rules)), len(pair[0])), d.rule())
 		return pair
 	}
 	var places []int
@@ -158,19 +158,19 @@ func longListPair(d drawing) [2][]rewrite.Rule {
 func movedRulePair(d drawing) [2][]rewrite.Rule {
 	paths := []string{"/a", "/b", "/a/b", "/b/a", "/A/B", "/ba"}
 	placed := func(action rewrite.Action) rewrite.Rule {
-		return rewrite.Rule{Hook: draw(d, rewrite.BeforeLocation, rewrite.Forward, 0, 0), Action: draw(d, action, rewrite.Last(action))}
+		return rewrite.Rule{Hook: d.draw(rewrite.BeforeLocation, rewrite.Forward, 0, 0), Action: d.draw(action, rewrite.Last(action))}
 	}
 	drawn := make([]rewrite.Action, 3+d.IntN(4))
 	var rules []rewrite.Rule
 	for i := range drawn {
-		from, to := draw(d, paths...), draw(d, paths...)
+		from, to := d.draw(paths...), d.draw(paths...)
 		exact := rewrite.RewriteURL(from, to)
-		drawn[i] = draw(d, exact, exact, exact, exact, rewrite.ReplacePathPrefix(from, to), rewrite.LowerPath(), d.rewriteURL())
+		drawn[i] = d.draw(exact, exact, exact, exact, rewrite.ReplacePathPrefix(from, to), rewrite.LowerPath(), d.rewriteURL())
 		rules = append(rules, placed(drawn[i]))
 	}
 	i := d.IntN(len(rules))
 	others := slices.Delete(slices.Clone(rules), i, i+1)
-	return [2][]rewrite.Rule{rules, slices.Insert(others, draw(d, i, d.IntN(len(rules))), placed(drawn[i]))}
+	return [2][]rewrite.Rule{rules, slices.Insert(others, d.draw(i, d.IntN(len(rules))), placed(drawn[i]))}
 }
 
 // isFiller reports whether r is one of the rules with which longListPair pads its lists.
@@ -233,7 +233,7 @@ type comparer func(a, b *rewrite.Program, opts *analysis.Options) analysis.Repor
 func checkPairBy(compare comparer, newPair func(drawing) [2][]rewrite.Rule) func(seed uint64) (analysis.Verdict, error) {
 	return func(seed uint64) (analysis.Verdict, error) {
 		pair, reverse := newPair(drawing{rand.New(rand.NewPCG(seed, 2))}), seed%2 == 0
-		opts := &rewrite.Options{AllowedHosts: []string{"a", draw(drawing{rand.New(rand.NewPCG(seed, 3))}, "*.w.test", "b.w.test")}}
+		opts := &rewrite.Options{AllowedHosts: []string{"a", drawing{rand.New(rand.NewPCG(seed, 3))}.draw("*.w.test", "b.w.test")}}
 		a, b := rewrite.MustCompile(pair[0], opts), rewrite.MustCompile(pair[1], opts)
 		if fmt.Sprint(pair[0]) == fmt.Sprint(pair[1]) {
 			return unchanged, nil

@@ -80,7 +80,7 @@ func (p *prover) onOwnBudget(steps int, part func()) bool {
 // remember returns the cached result for key, or else calls compute. A result is not cached if the
 // budget has run out, because it may be incomplete. All callers share one map, so each must use its
 // own type of key.
-func remember[V any](p *prover, key any, compute func() V) V {
+func (p *prover) remember[V any](key any, compute func() V) V {
 	v, ok := p.memo[key].(V)
 	if !ok {
 		if len(p.memo) >= maxMemos { // one task can go through a long list
@@ -106,7 +106,7 @@ func (p *prover) giveUp(host, reason string, routes []*site.Route) {
 	p.gaps = append(p.gaps, Gap{Host: host, Reason: reason, Routes: routes, Unexplored: true})
 }
 
-func newReport[T any](p *prover, found []T) Report[T] {
+func (p *prover) newReport[T any](found []T) Report[T] {
 	r := Report[T]{Found: found, Gaps: p.gaps, Assumptions: p.assumptions}
 	if found != nil {
 		r.Verdict = Refuted
@@ -120,7 +120,7 @@ func newReport[T any](p *prover, found []T) Report[T] {
 // exhausts the budget, so that the current task ends without a proof.
 func (p *prover) compile(expr string) *regular.Regexp {
 	type key string
-	return remember(p, key(expr), func() *regular.Regexp {
+	return p.remember(key(expr), func() *regular.Regexp {
 		re, err := regular.Compile(expr)
 		if err != nil {
 			p.budget = -1
@@ -137,7 +137,7 @@ type domain struct{ with, without string }
 
 // texts returns the Machine that accepts the texts of d.
 func (p *prover) texts(d domain) regular.Machine {
-	return remember(p, d, func() regular.Machine {
+	return p.remember(d, func() regular.Machine {
 		set, _ := p.compile(d.with).Split(regular.All(), &p.budget)
 		if d.without != "" {
 			_, set = p.compile(d.without).Split(set, &p.budget)
@@ -152,7 +152,7 @@ func (p *prover) divide(d domain, exprs []string) []*regular.Cell {
 		domain
 		exprs string
 	}
-	return remember(p, key{d, fmt.Sprintf("%q", exprs)}, func() []*regular.Cell {
+	return p.remember(key{d, fmt.Sprintf("%q", exprs)}, func() []*regular.Cell {
 		compiled := make([]*regular.Regexp, len(exprs))
 		for i, expr := range exprs {
 			compiled[i] = p.compile(expr)
@@ -171,7 +171,7 @@ type pathSet struct {
 // allPaths returns the set of all paths in a domain.
 func (p *prover) allPaths(d domain) *pathSet {
 	type key domain
-	return remember(p, key(d), func() *pathSet { return &pathSet{"/", func() regular.Machine { return p.texts(d) }} })
+	return p.remember(key(d), func() *pathSet { return &pathSet{"/", func() regular.Machine { return p.texts(d) }} })
 }
 
 const (

@@ -40,7 +40,7 @@ func (t *trial) withoutPattern(r *ingress.Redirect) *ingress.Redirect {
 	if r.Pattern != urlparts.Pattern {
 		return r
 	}
-	plain := remember(t.prover, plainKey{r}, func() *ingress.Redirect {
+	plain := t.prover.remember(plainKey{r}, func() *ingress.Redirect {
 		plain := &ingress.Redirect{Status: r.Status, StatusOther: r.StatusOther, OnlyGET: r.OnlyGET}
 		target, _, _ := strings.Cut(r.Template, "#")
 		if to, err := rewrite.Parse(target); err == nil && to.Scheme != "" && !strings.Contains(r.Template, "$") {
@@ -132,7 +132,7 @@ func (t *trial) location(e *ingress.Entry, r *ingress.Redirect) string {
 	case t.leadApart:
 		return fmt.Sprintf("%p", r)
 	}
-	program := remember(t.prover, r, func() *rewrite.Program { return programOf(r) })
+	program := t.prover.remember(r, func() *rewrite.Program { return programOf(r) })
 	if program == nil {
 		return cmp.Or(r.Location, fmt.Sprintf("%p", r))
 	}
@@ -178,7 +178,7 @@ func (t *trial) shareRedirect() bool {
 		return false
 	}
 	type key struct{ *ingress.Redirect }
-	return remember(t.prover, key{a}, func() bool { return programOf(a) != nil })
+	return t.prover.remember(key{a}, func() bool { return programOf(a) != nil })
 }
 
 // redirects returns the redirects of the two winners. Both results are nil unless each winner has

@@ -78,7 +78,7 @@ func (p *prover) compareStepByStep(q question) doubt {
 		starts   [2]endpoint
 		redirect bool
 	}
-	return remember(p, key{q.scope, [2]string{a.String(), b.String()}, [2]endpoint{a.start, b.start}, a.redirect}, func() (d doubt) {
+	return p.remember(key{q.scope, [2]string{a.String(), b.String()}, [2]endpoint{a.start, b.start}, a.redirect}, func() (d doubt) {
 		r := &runner{prover: p}
 		ours, theirs := r.branchesOf(a, q.scope), r.branchesOf(b, q.scope)
 		for i := range ours {

@@ -280,7 +280,7 @@ func outlineOfResult(sub inspect.Substitution) string {
 // see branch.path. It returns nil if [regular.Regexp.Replace] does not support sub.
 func (p *prover) substitute(m regular.Machine, sub inspect.Substitution) (pieces []regular.Machine) {
 	type key string
-	for _, piece := range remember(p, key(fmt.Sprintf("%#v", sub)), func() []regular.Machine {
+	for _, piece := range p.remember(key(fmt.Sprintf("%#v", sub)), func() []regular.Machine {
 		return p.compile(sub.Expr).Replace(sub.Template, sub.All, &p.budget)
 	}) {
 		pieces = append(pieces, m.Then(piece, &p.budget))

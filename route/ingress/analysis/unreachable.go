@@ -25,7 +25,7 @@ type DeadRoute struct {
 func Unreachable(s *site.Site, opts *Options) Report[DeadRoute] {
 	x, reached := newProver(opts).explorer(s), make(map[*site.Route]bool)
 	if x.gaps != nil {
-		return newReport[DeadRoute](x.prover, nil)
+		return x.prover.newReport[DeadRoute](nil)
 	}
 	x.otherPorts = true
 	for _, h := range x.hosts() {
@@ -35,7 +35,7 @@ func Unreachable(s *site.Site, opts *Options) Report[DeadRoute] {
 		for _, r := range g.Routes {
 			reached[r] = true
 			if r.Compiled.Program.Touches(rewrite.BeforeLocation)&rewrite.HostChanged != 0 {
-				return newReport[DeadRoute](x.prover, nil) // its second lookup can reach any route
+				return x.prover.newReport[DeadRoute](nil) // its second lookup can reach any route
 			}
 		}
 	}
@@ -61,7 +61,7 @@ func Unreachable(s *site.Site, opts *Options) Report[DeadRoute] {
 			x.byHost[pattern.Host] = append(x.byHost[pattern.Host], newCandidate(r, new(route.Table[*site.Route]), pattern))
 		}
 	}
-	report := newReport(x.prover, found)
+	report := x.prover.newReport(found)
 	for _, h := range x.hosts() {
 		if hosts[h.pattern] {
 			x.explore(h, func(c *cell) { blame(c, alone, found) })

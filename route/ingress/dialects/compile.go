@@ -221,7 +221,7 @@ func (o *Objects) load(c *ingress.Cluster, opts *Options, translate func(*loader
 	cluster.RouteBudget = cmp.Or(opts.RouteBudget, cluster.RouteBudget)
 	ledger := budget.New(cluster.RouteBudget)
 	budget.Carry(&cluster, ledger)
-	l := budget.Run(ledger, func() *loader {
+	l := ledger.Run(func() *loader {
 		l := o.newLoader(&cluster, opts)
 		translate(l)
 		return l
@@ -234,7 +234,7 @@ func (o *Objects) load(c *ingress.Cluster, opts *Options, translate func(*loader
 
 func (o *Objects) newLoader(c *ingress.Cluster, opts *Options) *loader {
 	l := &loader{Objects: *o, opts: *opts, cluster: *c, unserved: slices.Clip(o.Dropped), ofProtectedHosts: make(map[tableKey][]*ingress.Entry)}
-	if opts.OnNginxHost != nil { // budget.Run may translate twice, so load calls it at the end
+	if opts.OnNginxHost != nil { // ledger.Run may translate twice, so load calls it at the end
 		l.opts.OnNginxHost = func(h nginx.Host) { l.hosts = append(l.hosts, h) }
 	}
 	l.opts.ConfigMaps, l.cluster.Classes = merged(o.configMaps, l.opts.ConfigMaps), merged(l.cluster.Classes, nil)

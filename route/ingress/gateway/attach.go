@@ -175,7 +175,7 @@ func (a *attacher) addRoute(r *HTTPRoute, t ingress.Translation) {
 	listeners := make(map[*AttachedListener]bool)
 	named, rejecting := make(map[int]bool), make(map[int]bool) // by index of the Gateway
 	var filtered dialect.Report                                // by the parents whose listeners are inferred
-	parents := bounded(at, r.Parents, maxParents)
+	parents := at.bounded(r.Parents, maxParents)
 	inferAll := a.opts.InferListeners && len(a.gateways) == 0
 	if len(parents) == 0 && inferAll {
 		parents = []ParentRef{{}}

@@ -87,7 +87,7 @@ func (f field) unread(list []string, harmless ...string) {
 }
 
 // bounded returns at most limit items of the list at f, and reports the rest.
-func bounded[T any](f field, list []T, limit int) []T {
+func (f field) bounded[T any](list []T, limit int) []T {
 	if len(list) > limit {
 		f.Error(CodeLimit, f.origin(), "there are %d items: at most %d are allowed, and the rest are not served; write a second %s", len(list), limit, f.Source.Kind)
 	}

@@ -60,7 +60,7 @@ func (f *filters) read(at field, list []Filter, c *ingress.Cluster) {
 	if len(list) > maxItems {
 		at.Close(CodeLimit)
 	}
-	for i := range bounded(at, list, maxItems) {
+	for i := range at.bounded(list, maxItems) {
 		f.add(at.item(i), &list[i], list[:i])
 	}
 	if at.Closed() {

@@ -105,7 +105,7 @@ func readGateway(spec field, g *Gateway, handled []string, c *ingress.Cluster) A
 	if len(g.Listeners) == 0 {
 		at.Error(CodeListener, at.origin(), "the Gateway has no listeners: add one")
 	}
-	for i, l := range bounded(at, g.Listeners, maxListeners) {
+	for i, l := range at.bounded(g.Listeners, maxListeners) {
 		if host, err := parseHostname(l.Hostname); err == nil {
 			l.Hostname = host
 		}

@@ -125,7 +125,7 @@ type filteredListener struct {
 func (a *attacher) readListenerSet(ref ingress.ObjectRef) (list []filteredListener) {
 	at := a.spec(ingress.Source{Kind: ref.Kind, Namespace: ref.Namespace, Name: ref.Name}.Object()).in(".listeners")
 	listeners := lookup[struct{ Spec jsonread.Value }](a.c, ref).Spec.Get("listeners").Items()
-	for i, l := range bounded(at, listeners, maxListeners) {
+	for i, l := range at.bounded(listeners, maxListeners) {
 		own := at.item(i).part()
 		own.unread(keysBeside(l, "name hostname port protocol tls allowedRoutes filters"))
 		own.in(".tls").unread(keysBeside(l.Get("tls"), "mode certificateRefs options"))

@@ -140,7 +140,7 @@ func (t *translator) route(spec field, r *HTTPRoute) {
 	if len(r.Rules) == 0 {
 		t.rule(rules, Rule{})
 	}
-	for i, rule := range bounded(rules, r.Rules, maxItems) {
+	for i, rule := range rules.bounded(r.Rules, maxItems) {
 		at, n := rules.item(i).part(), total+max(len(rule.Matches), 1)
 		at.Source.Rule = i
 		if n > maxTotal {
@@ -168,7 +168,7 @@ func readHosts(at field, names []string) (hosts []string) {
 	if len(names) == 0 {
 		return []string{""}
 	}
-	for i, name := range bounded(at, names, maxItems) {
+	for i, name := range at.bounded(names, maxItems) {
 		if host, err := parseHostname(name); err != nil {
 			at.Error(CodeHostname, at.item(i).origin(), "%v", err)
 		} else if !slices.Contains(hosts, host) {
@@ -251,7 +251,7 @@ func (t *translator) add(out *ingress.Translation, e ingress.Entry) {
 // matches returns the routes of a rule's matches, with their indexes as values.
 func (t *translator) matches(at field, rule *Rule, guards *dialect.Report) (routes []route.Route[int]) {
 	list, isGuarded := rule.Matches, sync.OnceValue(func() bool { return t.isGuarded(at, *rule) })
-	for i := range bounded(at, list, maxMatches) {
+	for i := range at.bounded(list, maxMatches) {
 		at, r := at.item(i).part(), route.Route[int]{Value: i}
 		r.Pattern, r.When = readMatch(at, &list[i], t.hosts[0], t.c)
 		ok := !at.Omitted()
@@ -297,7 +297,7 @@ func (t *translator) action(at field, r *Rule) (ingress.Entry, *ingress.Entry) {
 		}
 		e.Backends = []ingress.Backend{{Weight: 1, Invalid: true}}
 	default:
-		for i := range bounded(at, r.BackendRefs, maxItems) {
+		for i := range at.bounded(r.BackendRefs, maxItems) {
 			e.Backends = append(e.Backends, t.backend(at.item(i).part(), &r.BackendRefs[i], r))
 		}
 	}

@@ -90,7 +90,7 @@ func (g *Guard) namedUsers(spec *policy.BasicAuth) (*users, error) {
 		return nil, fmt.Errorf("there are no users under the name %.64q: give the proxy an htpasswd file under that name", spec.Users)
 	}
 	format := userFormat{lenient: spec.Lenient, wholeFile: true}
-	p := parseOnce(g.secrets, secretKey{maphash.Bytes(g.secrets.seed, file), format}, func() (p parsed[users]) {
+	p := g.secrets.parseOnce(secretKey{maphash.Bytes(g.secrets.seed, file), format}, func() (p parsed[users]) {
 		p.value, p.err = format.readLines(splitLines(file), "line", g.opts.ParseHash)
 		return p
 	})

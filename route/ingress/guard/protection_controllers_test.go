@@ -28,10 +28,9 @@ type kongRoute struct {
 
 func randomKongRoute(rnd *rand.Rand, name string, guards bool) kongRoute {
 	r := kongRoute{method: pick(rnd, "", "", "POST", "GET"), header: pick(rnd, "", "", "x-a", "x-b"), guarded: guards && rnd.IntN(3) == 0,
-		object: object{
-			name: name, class: "kong", host: pick(rnd, "a.h", "a.h", "*.h", "-"), path: pick(rnd, "/", "/api", "/api/v2"),
-			service: pick(rnd, "web", "web", "api"), regex: rnd.IntN(5) == 0,
-		}}
+		name: name, class: "kong", host: pick(rnd, "a.h", "a.h", "*.h", "-"), path: pick(rnd, "/", "/api", "/api/v2"),
+		service: pick(rnd, "web", "web", "api"), regex: rnd.IntN(5) == 0,
+	}
 	if r.method != "" {
 		r.annotations = append(r.annotations, "konghq.com/methods: "+r.method)
 	}

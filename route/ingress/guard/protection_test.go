@@ -68,7 +68,8 @@ func (c randomObject) width() int { return slices.Index(nestedHosts, c.host) }
 
 func newRandomObject(rnd *rand.Rand, name string, v classSyntax, hosts []string) randomObject {
 	c := randomObject{guarded: rnd.IntN(5) < 2, plain: true,
-		object: object{name: name, class: v.class, host: pick(rnd, hosts...), path: pick(rnd, somePaths...), service: pick(rnd, "web", "web", "api")}}
+		name: name, class: v.class, host: pick(rnd, hosts...), path: pick(rnd, somePaths...), service: pick(rnd, "web", "web", "api"),
+	}
 	if c.host == "-" && v.class == "HTTPProxy" { // which needs one
 		c.host = "*.h"
 	}

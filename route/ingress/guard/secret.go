@@ -45,7 +45,7 @@ func readSecret[T any](
 	format any, parse func(data map[string][]byte) (T, error),
 ) (*T, error) {
 	content, read := g.findSecret(s, c)
-	p := parseOnce(g.secrets, secretKey{content, format}, func() (p parsed[T]) {
+	p := g.secrets.parseOnce(secretKey{content, format}, func() (p parsed[T]) {
 		data, err := read()
 		p.err = err
 		if err == nil {
@@ -65,7 +65,7 @@ func readSecret[T any](
 }
 
 // parseOnce returns what s remembers under key, or else the result of parse.
-func parseOnce[T any](s *secrets, key secretKey, parse func() parsed[T]) *parsed[T] {
+func (s *secrets) parseOnce[T any](key secretKey, parse func() parsed[T]) *parsed[T] {
 	if known, ok := s.parsed.Load(key); ok {
 		if p := known.(weak.Pointer[parsed[T]]).Value(); p != nil {
 			return p

@@ -258,7 +258,7 @@ func (s *Set) lookUp(ref ingress.ObjectRef) *Object {
 // Ingresses returns the Ingresses in the order they were read. Like the API
 // server, it gives those without a class the default IngressClass, if there is one.
 func (s *Set) Ingresses() []*ingress.Ingress {
-	ingresses, class := values[ingress.Ingress](s), s.defaultClass()
+	ingresses, class := s.values[ingress.Ingress](), s.defaultClass()
 	for i, in := range ingresses {
 		if _, annotated := in.Annotations["kubernetes.io/ingress.class"]; !annotated && in.ClassName == "" {
 			ingresses[i] = new(*in)
@@ -280,10 +280,10 @@ func (s *Set) defaultClass() string {
 }
 
 // Gateways returns the Gateways of the Gateway API in the order they were read.
-func (s *Set) Gateways() []*gateway.Gateway { return values[gateway.Gateway](s) }
+func (s *Set) Gateways() []*gateway.Gateway { return s.values[gateway.Gateway]() }
 
 // HTTPRoutes returns the HTTPRoutes in the order they were read.
-func (s *Set) HTTPRoutes() []*gateway.HTTPRoute { return values[gateway.HTTPRoute](s) }
+func (s *Set) HTTPRoutes() []*gateway.HTTPRoute { return s.values[gateway.HTTPRoute]() }
 
 // BackendTLSPolicies returns the BackendTLSPolicies by namespace and name. It includes
 // rejected ones, whose Services would otherwise be reached without TLS.
@@ -307,9 +307,9 @@ func (s *Set) BackendTLSPolicies() (list []*gateway.BackendTLSPolicy) {
 }
 
 // HTTPProxies returns Contour's HTTPProxies in the order they were read.
-func (s *Set) HTTPProxies() []*contour.HTTPProxy { return values[contour.HTTPProxy](s) }
+func (s *Set) HTTPProxies() []*contour.HTTPProxy { return s.values[contour.HTTPProxy]() }
 
-func values[T any](s *Set) []*T {
+func (s *Set) values[T any]() []*T {
 	var list []*T
 	for _, o := range s.objects {
 		if v, ok := o.value.(*T); ok {

@@ -32,11 +32,10 @@ func TestVerification(t *testing.T) {
 	require.NoError(t, err)
 	ca := string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der}))
 
-	server := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { io.WriteString(w, r.RemoteAddr) }))
+	server := httptest.NewTestServer(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { io.WriteString(w, r.RemoteAddr) }))
 	server.TLS = &tls.Config{Certificates: []tls.Certificate{{Certificate: [][]byte{der}, PrivateKey: key}}}
 	server.Config.ErrorLog = log.New(io.Discard, "", 0)
 	server.StartTLS()
-	defer server.Close()
 
 	insecure := &tls.Config{InsecureSkipVerify: true}
 	h := sitehttp.New(nil, &sitehttp.Options{TLSConfig: func(*ingress.Backend) (*tls.Config, error) { return insecure, nil }})

@@ -52,7 +52,7 @@ func retry(s step) {
 		MaxRequestBodyBytes, DisableRetryOnNetworkError jsonread.Value
 	}
 	s.failure = class.Extra
-	if !decode(s, &c, &c.Unread) {
+	if !s.decode(&c, &c.Unread) {
 		return
 	}
 	if c.Attempts < 1 {

@@ -54,7 +54,7 @@ func buffering(s step) {
 		MemRequestBodyBytes, MaxResponseBodyBytes, MemResponseBodyBytes, RetryExpression jsonread.Value
 	}
 	s.buffers = true
-	if decode(s, &c, &c.Unread) && c.MaxRequestBodyBytes > 0 && (s.maxBody == 0 || c.MaxRequestBodyBytes < s.maxBody) {
+	if s.decode(&c, &c.Unread) && c.MaxRequestBodyBytes > 0 && (s.maxBody == 0 || c.MaxRequestBodyBytes < s.maxBody) {
 		s.maxBody = c.MaxRequestBodyBytes
 	}
 }
@@ -159,7 +159,7 @@ func (m *resolver) expand(chain object) {
 		m.fail(CodeChain, "the chain contains itself: remove the cycle")
 		return
 	}
-	if !decode(m.step, &c, &c.Unread) {
+	if !m.step.decode(&c, &c.Unread) {
 		return
 	}
 	m.chains = append(m.chains, id)

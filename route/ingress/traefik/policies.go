@@ -46,7 +46,7 @@ func (s step) offer(o object, kind string, c class.Class, read policyFunc) {
 
 // decodeAll decodes the step's configuration. Unlike decode, it rejects further fields,
 // because they may change who is admitted.
-func decodeAll[T any](s step, config *T, unread *[]string) error {
+func (s step) decodeAll[T any](config *T, unread *[]string) error {
 	if err := jsonread.Decode(s.config, config); err != nil || len(*unread) == 0 {
 		return err
 	}
@@ -86,7 +86,7 @@ func ipAllowList(s step, _ object) (policy.Spec, error) {
 		RejectStatusCode    int
 		IPStrategy          *ipStrategy
 	}
-	err := decodeAll(s, &c, &c.Unread)
+	err := s.decodeAll(&c, &c.Unread)
 	header, strategyErr := c.IPStrategy.header()
 	a := &policy.Access{Status: c.RejectStatusCode, AddressHeader: header}
 	for _, text := range c.SourceRange {
@@ -109,7 +109,7 @@ func basicAuth(s step, o object) (policy.Spec, error) {
 		RemoveHeader               bool
 		Unread                     []string
 	}
-	err := decodeAll(s, &c, &c.Unread)
+	err := s.decodeAll(&c, &c.Unread)
 	a := &policy.Access{Basic: &policy.BasicAuth{
 		Secret: policy.Secret{Namespace: o.namespace, Name: c.Secret}, Key: "*", Realm: cmp.Or(c.Realm, "traefik"), UserHeader: c.HeaderField,
 	}}
@@ -126,7 +126,7 @@ func forwardAuth(s step, _ object) (policy.Spec, error) {
 		// The proxy's trusted peers and its own limit take the place of these.
 		TrustForwardHeader, MaxResponseBodySize jsonread.Value
 	}
-	err := decodeAll(s, &c, &c.Unread)
+	err := s.decodeAll(&c, &c.Unread)
 	changes := func(h ingress.HeaderOp) bool { return !strings.EqualFold(h.Name, "X-Forwarded-Proto") }
 	if err == nil && (len(s.rules) > 0 || slices.ContainsFunc(s.request, changes)) {
 		err = errors.New("the service would not see what earlier middlewares change in the request: list this one before them")
@@ -159,7 +159,7 @@ func rateLimit(s step, o object) (policy.Spec, error) {
 		SourceCriterion sourceCriterion
 		Unread          []string
 	}
-	err := decodeAll(s, &c, &c.Unread)
+	err := s.decodeAll(&c, &c.Unread)
 	text := cmp.Or(c.Period.Text(), c.Period.Raw, "1")
 	if strings.Trim(text, "0123456789") == "" {
 		text += "s"
@@ -184,7 +184,7 @@ func inFlightReq(s step, o object) (policy.Spec, error) {
 		SourceCriterion sourceCriterion
 		Unread          []string
 	}
-	err := decodeAll(s, &c, &c.Unread)
+	err := s.decodeAll(&c, &c.Unread)
 	limit, sourceErr := c.SourceCriterion.limit(o)
 	limit.Shared = c.SourceCriterion.IPStrategy == nil // this kind counts by host by default
 	return &policy.ConnectionLimit{Max: c.Amount, Limit: limit}, cmp.Or(err, sourceErr)

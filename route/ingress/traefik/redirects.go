@@ -42,7 +42,7 @@ func redirectScheme(s step) {
 		Unread       []string
 	}
 	switch {
-	case !decode(s, &c, &c.Unread):
+	case !s.decode(&c, &c.Unread):
 	case otherScheme[c.Scheme] == "":
 		s.fail(CodeValue, "scheme is %.64q: write https or http", c.Scheme)
 	case s.redirects.byScheme != nil, s.redirects.byURL != nil:
@@ -68,7 +68,7 @@ func redirectRegex(s step) {
 		Permanent          bool
 		Unread             []string
 	}
-	if !decode(s, &c, &c.Unread) {
+	if !s.decode(&c, &c.Unread) {
 		return
 	}
 	switch to := s.redirectByURL(c.Regex, c.Replacement, s.at, c.Permanent); {

@@ -63,7 +63,7 @@ func stripPrefix(s step) {
 		Prefixes, Unread []string
 		ForceSlash       bool
 	}
-	if !decode(s, &c, &c.Unread) {
+	if !s.decode(&c, &c.Unread) {
 		return
 	}
 	prefixes := c.Prefixes[:0]
@@ -92,7 +92,7 @@ func stripPrefix(s step) {
 // beginning of the path.
 func stripPrefixRegex(s step) {
 	var c struct{ Regex, Unread []string }
-	if !decode(s, &c, &c.Unread) {
+	if !s.decode(&c, &c.Unread) {
 		return
 	}
 	var literals, alternatives []string
@@ -135,7 +135,7 @@ func addPrefix(s step) {
 		Unread []string
 	}
 	switch {
-	case !decode(s, &c, &c.Unread):
+	case !s.decode(&c, &c.Unread):
 	case c.Prefix == "":
 		s.fail(CodeValue, "prefix is empty: write the prefix to add")
 	default:
@@ -151,7 +151,7 @@ func replacePath(s step) {
 		Path   string
 		Unread []string
 	}
-	if decode(s, &c, &c.Unread) {
+	if s.decode(&c, &c.Unread) {
 		s.add(rewrite.SetPath(c.Path), nil)
 	}
 }
@@ -161,7 +161,7 @@ func replacePathRegex(s step) {
 		Regex, Replacement string
 		Unread             []string
 	}
-	if !decode(s, &c, &c.Unread) {
+	if !s.decode(&c, &c.Unread) {
 		return
 	}
 	x, with := s.parse(strings.TrimSpace(c.Regex)), strings.TrimSpace(c.Replacement)

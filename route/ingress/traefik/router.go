@@ -135,7 +135,7 @@ func changesPath(r rewrite.Rule) bool {
 }
 
 // decode decodes the step's configuration. unread is the Unread field of config.
-func decode[T any](s step, config *T, unread *[]string) bool {
+func (s step) decode[T any](config *T, unread *[]string) bool {
 	if err := jsonread.Decode(s.config, config); err != nil {
 		s.fail(CodeMiddleware, "%v", err)
 		return false

@@ -23,11 +23,10 @@ func ParseLogLine(line string) (method, target string, ok bool) {
 		return "", "", false
 	}
 	method, rest, ok = strings.Cut(request, " ")
-	i := strings.LastIndexByte(rest, ' ')
-	if !ok || i < 0 || !strings.HasPrefix(rest[i+1:], "HTTP/") || method == "" {
+	target, version, _ := strings.CutLast(rest, " ")
+	if !ok || !strings.HasPrefix(version, "HTTP/") || method == "" {
 		return "", "", false
 	}
-	target = rest[:i]
 	if !strings.HasPrefix(target, "/") && !engine.HasScheme(target) {
 		return "", "", false
 	}

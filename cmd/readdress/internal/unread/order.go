@@ -68,10 +68,10 @@ func (w *walker) addStep(o *object, l *leaf) {
 		i, s.name = len(w.steps), s.kind
 		w.steps = append(w.steps, s)
 	}
-	lastDot := strings.LastIndexByte(field, '.')
+	_, header, hasDot := strings.CutLast(field, ".")
 	changesHeaders := s.rank == responseRank || s.rank == requestRank
-	if lastDot >= 0 && changesHeaders && len(w.steps[i].name) < maxStepName {
-		w.steps[i].name += " " + field[lastDot+1:]
+	if hasDot && changesHeaders && len(w.steps[i].name) < maxStepName {
+		w.steps[i].name += " " + header
 	}
 }
 

@@ -44,7 +44,7 @@ func (l *Ledger) Limit() Cost { return l.limit }
 // pay before the cost of an older one is known. In the first round each stage may therefore draw
 // the whole limit. If the stages together have overdrawn an account, Run divides its limit among the
 // objects, oldest first, and a second round lets each object draw only what it was granted.
-func Run[T any](l *Ledger, translate func() T) T {
+func (l *Ledger) Run[T any](translate func() T) T {
 	first := translate()
 	if !slices.ContainsFunc(slices.Collect(maps.Values(l.accounts)), (*account).isOverdrawn) {
 		return first
