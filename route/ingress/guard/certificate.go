@@ -34,6 +34,7 @@ var (
 	errOtherName     = refusal("the route needs a client certificate, and the connection was made for another name")
 	errNoCertificate = refusal("the route needs a valid client certificate")
 	errSubject       = refusal("the route does not admit the subject of this certificate")
+	errNameType      = refusal("the subject or the issuer of the client certificate has a value that is no string")
 	errChain         = errors.New("the chain is too long, is revoked, or lacks a current revocation list")
 )
 
@@ -112,9 +113,13 @@ func (c *certificate) check(r *http.Request, routeHost string) (status int, err 
 		}
 		chain = r.TLS.PeerCertificates
 	}
-	result, subject := "NONE", ""
+	result, subject, issuer := "NONE", "", ""
 	if len(chain) > 0 {
-		result, subject, err = "SUCCESS", distinguishedName(chain[0].RawSubject), c.verify(chain)
+		subject, issuer, err = namesOf(chain[0])
+		if err != nil {
+			return http.StatusBadRequest, err
+		}
+		result, err = "SUCCESS", c.verify(chain)
 	} else if !c.Optional {
 		err = errNoCertificate
 	}
@@ -132,7 +137,7 @@ func (c *certificate) check(r *http.Request, routeHost string) (status int, err 
 		return 0, nil
 	}
 	r.Header.Set("Ssl-Client-Subject-Dn", subject)
-	r.Header.Set("Ssl-Client-Issuer-Dn", distinguishedName(chain[0].RawIssuer))
+	r.Header.Set("Ssl-Client-Issuer-Dn", issuer)
 	if c.PassOn {
 		text := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: chain[0].Raw})
 		r.Header.Set("Ssl-Client-Cert", strings.ReplaceAll(url.QueryEscape(string(text)), "+", "%20"))
@@ -221,18 +226,34 @@ var attributeNames = map[string]string{
 	"1.2.840.113549.1.9.1": "emailAddress", "0.9.2342.19200300.100.1.1": "UID", "0.9.2342.19200300.100.1.25": "DC",
 }
 
+func namesOf(c *x509.Certificate) (subject, issuer string, err error) {
+	subject, err = distinguishedName(c.RawSubject)
+	if err != nil {
+		return "", "", err
+	}
+	issuer, err = distinguishedName(c.RawIssuer)
+	return subject, issuer, err
+}
+
 // distinguishedName formats a name as nginx does, by RFC 2253 and in printable ASCII.
 // pkix.Name.String would reorder its parts and keep control characters.
-func distinguishedName(der []byte) string {
+//
+// Package x509 accepts a value of any ASN.1 type. One that is no string is refused, because it has no
+// text of its own, so that the upstream could take two clients for one.
+func distinguishedName(der []byte) (string, error) {
 	var name pkix.RDNSequence
 	if _, err := asn1.Unmarshal(der, &name); err != nil {
-		return ""
+		return "", errNameType
 	}
 	var out []byte
 	for _, set := range slices.Backward(name) {
 		separator := ","
 		for _, part := range slices.Backward(set) {
-			oid, value := part.Type.String(), fmt.Sprint(part.Value)
+			value, isString := part.Value.(string)
+			if !isString {
+				return "", errNameType
+			}
+			oid := part.Type.String()
 			out = append(out, separator+cmp.Or(attributeNames[oid], oid)+"="...)
 			separator = "+"
 			for i, b := range []byte(value) {
@@ -250,5 +271,5 @@ func distinguishedName(der []byte) string {
 			}
 		}
 	}
-	return strings.TrimPrefix(string(out), ",")
+	return strings.TrimPrefix(string(out), ","), nil
 }

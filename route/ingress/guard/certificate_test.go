@@ -6,6 +6,7 @@ import (
 	"crypto/rand"
 	"crypto/x509"
 	"crypto/x509/pkix"
+	"encoding/asn1"
 	"encoding/pem"
 	"fmt"
 	"math/big"
@@ -31,9 +32,13 @@ type holder struct {
 
 // issue makes a certificate that lasts an hour. Without an issuer, it signs itself.
 func issue(t *testing.T, name string, issuer *holder, usage ...x509.ExtKeyUsage) *holder {
+	return issueTo(t, pkix.Name{CommonName: name, Organization: []string{"Shop"}}, issuer, usage...)
+}
+
+func issueTo(t *testing.T, subject pkix.Name, issuer *holder, usage ...x509.ExtKeyUsage) *holder {
 	public, key, _ := ed25519.GenerateKey(nil)
 	template := &x509.Certificate{
-		Subject: pkix.Name{CommonName: name, Organization: []string{"Shop"}}, NotAfter: time.Now().Add(time.Hour),
+		Subject: subject, NotAfter: time.Now().Add(time.Hour),
 		IsCA: true, BasicConstraintsValid: true, KeyUsage: x509.KeyUsageCertSign | x509.KeyUsageCRLSign, ExtKeyUsage: usage,
 	}
 	signer := cmp.Or(issuer, &holder{key, []*x509.Certificate{template}})
@@ -116,6 +121,27 @@ func TestClientCertificatesAreCheckedAsTheAnnotationsAsk(t *testing.T) {
 	assert.Equal(t, string(odd.pem()), text)
 	assert.Equal(t, 400, r.get(insider, "http://h/").Code)
 	assert.Equal(t, 200, r.get(insider, acme).Code)
+}
+
+func TestANameWithAValueThatIsNoStringIsRefused(t *testing.T) {
+	named := func(value any) pkix.Name {
+		return pkix.Name{ExtraNames: []pkix.AttributeTypeAndValue{{Type: asn1.ObjectIdentifier{2, 5, 4, 3}, Value: value}}}
+	}
+	const universalString = 28 // which package asn1 does not decode
+	ca := issue(t, "ca", nil)
+	for _, value := range []any{7, []byte("ann"), asn1.RawValue{Tag: universalString, Bytes: []byte("\x00\x00\x00a")}} {
+		oddIssuer := issueTo(t, named(value), ca)
+		for _, client := range []*holder{issueTo(t, named(value), ca), issue(t, "ann", oddIssuer)} {
+			for _, mode := range []string{"on", "optional", "optional_no_ca"} {
+				r := trusting(ca, nil, values{"auth-tls-verify-client": mode, "auth-tls-verify-depth": "2"})
+				assert.Equal(t, 400, r.connect("h", client).Code, "%v with %s", value, mode)
+			}
+		}
+	}
+
+	r := trusting(ca, nil, nil)
+	r.connect("h", issueTo(t, named(asn1.RawValue{Tag: asn1.TagBMPString, Bytes: []byte("\x00a\x00n\x00n")}), ca))
+	assert.Equal(t, "CN=ann", r.forwarded.Header.Get("Ssl-Client-Subject-Dn"))
 }
 
 func TestACMEChallengeNeedsACertificateUnlessExemptFromTLSRedirects(t *testing.T) {

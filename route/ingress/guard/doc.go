@@ -79,7 +79,8 @@
 // [Options].ClientCertificates. The Guard then checks each request against ca.crt and
 // ca.crl in the policy's Secret. A request gets 400 without a valid certificate, even over
 // plain HTTP, and 421 if its TLS connection was made for another server name. The backend gets
-// ssl-client-* headers that the client cannot supply itself.
+// ssl-client-* headers that the client cannot supply itself. A certificate is not valid if a value in
+// the name of its subject or its issuer is no string, or is a UniversalString.
 //
 // The paths of ACME challenges need no certificate, as long as they are listed in
 // no-tls-redirect-locations in ingress-nginx's ConfigMap, which they are by default.
