@@ -19,14 +19,14 @@ const DefaultPrefix = "bfe.ingress.kubernetes.io/rewrite-url."
 type Options struct {
 	// Prefix selects the annotations to read. It includes the final "." or "/"
 	// before the name. The default is DefaultPrefix.
-	Prefix string
+	Prefix string `json:",case:ignore"`
 	// TableOrder turns an ambiguous order of actions from an error into a warning.
 	// The actions then run in the order of the table in the package documentation.
-	TableOrder bool
+	TableOrder bool `json:",case:ignore"`
 	// Rewrite is used to validate the rules and later by Plan.Compile, so it must
 	// not change in between. It may be nil, but host-from-path-prefix is an error
 	// unless Rewrite.AllowedHosts or Rewrite.AllowAnyHost is set.
-	Rewrite *rewrite.Options
+	Rewrite *rewrite.Options `json:",case:ignore"`
 }
 
 func (o *Options) prefix() string {

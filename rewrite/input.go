@@ -28,20 +28,20 @@ const (
 // zero Input uses safe defaults. It is safe for concurrent use.
 type Input struct {
 	// DotSegments says what happens to dot-segments.
-	DotSegments DotSegments
+	DotSegments DotSegments `json:",case:ignore"`
 	// Normalize decodes escaped unreserved characters and upper-cases the remaining
 	// escapes. Without it the bytes are kept, and both spellings still compare
 	// equal.
-	Normalize bool
+	Normalize bool `json:",case:ignore"`
 	// MergeSlashes collapses consecutive slashes in the path.
-	MergeSlashes bool
+	MergeSlashes bool `json:",case:ignore"`
 	// Strict also rejects paths with an encoded slash, backslash, NUL or control
 	// byte or invalid UTF-8 (ErrPath), and every hidden dot-segment, such as ".;",
 	// whatever DotSegments says (ErrDotSegment).
-	Strict bool
+	Strict bool `json:",case:ignore"`
 	// MaxLength limits the path and the query, each in bytes, before and after
 	// escaping. If it is not positive, the limit is 2 MiB.
-	MaxLength int
+	MaxLength int `json:",case:ignore"`
 }
 
 // Clean validates and normalizes a client's URL. Call it once per request,

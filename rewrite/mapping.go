@@ -90,9 +90,9 @@ func parseMappingKind(s string) (MappingKind, error) {
 // compile. A cookie path also counts as no match if it changes the text after a
 // captured comma.
 type Mapping struct {
-	Kind MappingKind
-	From string
-	To   string
+	Kind MappingKind `json:",case:ignore"`
+	From string      `json:",case:ignore"`
+	To   string      `json:",case:ignore"`
 }
 
 // MarshalJSON implements json.Marshaler: {"kind": "Location", "from": "/",

@@ -17,11 +17,11 @@ import (
 //
 // The zero URL has no path, so [Input.Clean] rejects it.
 type URL struct {
-	Scheme     string // "http" or "https", in lower case; empty if not known
-	Host       string // host[:port] as the client wrote it, or empty
-	Path       string // escaped, as on the wire; begins with "/", or is "*"
-	RawQuery   string // as on the wire, without "?"
-	ForceQuery bool   // the target ends in "?" although RawQuery is empty
+	Scheme     string `json:",case:ignore"` // "http" or "https", in lower case; empty if not known
+	Host       string `json:",case:ignore"` // host[:port] as the client wrote it, or empty
+	Path       string `json:",case:ignore"` // escaped, as on the wire; begins with "/", or is "*"
+	RawQuery   string `json:",case:ignore"` // as on the wire, without "?"
+	ForceQuery bool   `json:",case:ignore"` // the target ends in "?" although RawQuery is empty
 }
 
 // ParseTarget splits the target of a request line. For origin-form

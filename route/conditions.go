@@ -17,27 +17,27 @@ import "fmt"
 // that they test, are tested one after the other.
 type Conditions struct {
 	// Scheme is "http", "https", or empty for both.
-	Scheme string
+	Scheme string `json:",case:ignore"`
 	// Methods lists the allowed methods, case-sensitively. Empty allows all.
 	// Unlike in http.ServeMux, GET does not include HEAD.
-	Methods []string
+	Methods []string `json:",case:ignore"`
 	// Headers tests request headers. Names are case-insensitive.
-	Headers []Condition
+	Headers []Condition `json:",case:ignore"`
 	// Cookies tests cookies. Names are case-sensitive, and values include any
 	// quotes.
-	Cookies []Condition
+	Cookies []Condition `json:",case:ignore"`
 	// Query tests decoded query parameters. An undecodable name is compared byte
 	// for byte, and a stray "%" in a value is literal.
-	Query []Condition
+	Query []Condition `json:",case:ignore"`
 }
 
 // A Condition tests one header, cookie or query parameter. For a repeated
 // cookie or parameter it tests the first; repeated headers are joined as in
 // [Request].
 type Condition struct {
-	Name  string
-	Test  Test
-	Value string // literal text, an expression for Matches and NotMatches, or empty for Present and Absent
+	Name  string `json:",case:ignore"`
+	Test  Test   `json:",case:ignore"`
+	Value string `json:",case:ignore"` // literal text, an expression for Matches and NotMatches, or empty for Present and Absent
 }
 
 // A Test says how a value is compared. The zero Test is Equals.

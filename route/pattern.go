@@ -25,7 +25,7 @@ type Pattern struct {
 	// Host is a host name, a wildcard "*.name" that matches one label, or empty to
 	// match all hosts. It is converted to ASCII (IDNA), and ports are ignored. An
 	// IPv6 address needs brackets and matches any spelling of that address.
-	Host string
+	Host string `json:",case:ignore"`
 	// Path is an escaped path, validated and compared as by rewrite.TrimPathPrefix:
 	// case-sensitively, with %61 equal to "a", %2f equal to %2F, and %2F distinct
 	// from "/". It must start with "/" or be empty, which means "/".
@@ -36,14 +36,14 @@ type Pattern struct {
 	// both: [0-9A-Fa-f]. A character such as é or a space matches its escape, as in
 	// rewrite.RewritePath. If the first slash is inside a group, begin with /{0},
 	// which matches the empty text, as in /{0}(/app)?/api.
-	Path string
+	Path string `json:",case:ignore"`
 	// Type says how Path is compared.
-	Type PathType
+	Type PathType `json:",case:ignore"`
 	// Priority orders the routes of one host before anything else does: a higher
 	// one is tried first, whatever the types, paths and conditions. Routes of
 	// equal priority are ordered by those. It may be negative, and it has no
 	// effect on which host is chosen.
-	Priority int
+	Priority int `json:",case:ignore"`
 }
 
 // String returns the pattern in one line, such as "*.example.com/api Prefix" or

@@ -11,21 +11,21 @@ import (
 // A Route associates a value with the requests that match a pattern and
 // conditions.
 type Route[T any] struct {
-	Pattern Pattern
-	When    Conditions
-	Value   T
+	Pattern Pattern    `json:",case:ignore"`
+	When    Conditions `json:",case:ignore"`
+	Value   T          `json:",case:ignore"`
 }
 
 // Options configures a Table. A nil or zero Options follows the Ingress rules.
 type Options struct {
 	// AnyDepthWildcard makes a wildcard host match any number of labels, as in the
 	// Gateway API, rather than one.
-	AnyDepthWildcard bool
+	AnyDepthWildcard bool `json:",case:ignore"`
 	// TryNextHost falls back to less specific hosts if no route of the best host
 	// matches.
-	TryNextHost bool
+	TryNextHost bool `json:",case:ignore"`
 	// Regexp bounds regular expressions, of paths and of conditions.
-	Regexp rewrite.RegexpLimits
+	Regexp rewrite.RegexpLimits `json:",case:ignore"`
 }
 
 // A Table matches requests to routes. It is immutable and safe for concurrent

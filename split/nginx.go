@@ -45,10 +45,10 @@ const (
 
 // NginxOptions configures [AppendNginx]. A nil or zero value uses the defaults.
 type NginxOptions struct {
-	Names   Names
-	Rows    Rows
-	Invalid string // upstream that answers 500; default invalid_backend_ref
-	Key     string // value to hash; default $request_id
+	Names   Names  `json:",case:ignore"`
+	Rows    Rows   `json:",case:ignore"`
+	Invalid string `json:",case:ignore"` // upstream that answers 500; default invalid_backend_ref
+	Key     string `json:",case:ignore"` // value to hash; default $request_id
 }
 
 var (

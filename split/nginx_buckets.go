@@ -26,7 +26,7 @@ type Buckets struct {
 type BucketOptions struct {
 	// Gap matches nginx before 1.31.2, where percentages that sum to 100 leave the
 	// highest hash values, up to one per row, unassigned.
-	Gap bool
+	Gap bool `json:",case:ignore"`
 }
 
 var (

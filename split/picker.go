@@ -19,13 +19,13 @@ type Backend struct {
 	// Name identifies the backend in [Picker.With], [Picker.PickHash],
 	// [Picker.PickExcept] and [AppendNginx]. Backends with the same name are
 	// identified by their relative order, and unnamed ones by index.
-	Name string
+	Name string `json:",case:ignore"`
 	// Weight ranges from 0, which is never picked, to MaxWeight. Unlike in the
 	// Gateway API, it does not default to 1.
-	Weight uint32
+	Weight uint32 `json:",case:ignore"`
 	// Invalid marks an unresolvable backend. It keeps its share, and picking it
 	// returns ErrInvalidBackend.
-	Invalid bool
+	Invalid bool `json:",case:ignore"`
 }
 
 // A Schedule is an algorithm for ordering picks.
@@ -47,13 +47,13 @@ type Options struct {
 	// each rand.Uint64(). A fraction of Cycle would be 0 on all of them if a canary starts
 	// at 100:0. PickExcept with a hash of 0 and PickLeastExcept have no cycle, so they start at
 	// Phase itself. The smoothness bounds assume phase 0.
-	Phase uint64
+	Phase uint64 `json:",case:ignore"`
 	// Schedule orders picks without a hash.
-	Schedule Schedule
+	Schedule Schedule `json:",case:ignore"`
 	// Salt is mixed into the hashes given to PickHash, PickBounded and PickExcept,
 	// so that the users who see one canary first are not the first to see all. It
 	// also seeds the second draw of PickLeast.
-	Salt uint64
+	Salt uint64 `json:",case:ignore"`
 }
 
 // Errors returned by picks. Respond with 500 for the first two. For ErrExhausted, respond

@@ -18,30 +18,30 @@ import (
 // gets the warning [LostRestriction]. For a mesh without this setting, use [Off].
 type Config struct {
 	// DefaultVisibility applies if no policy matches. Unspecified means Public.
-	DefaultVisibility Level
+	DefaultVisibility Level `json:",case:ignore"`
 	// ApplyToSidecars limits exportTo by the visibility on sidecars and gateways.
 	// Otherwise they use only exportTo.
-	ApplyToSidecars bool
+	ApplyToSidecars bool `json:",case:ignore"`
 	// Policies are evaluated in order, and the first match wins.
-	Policies []Policy
+	Policies []Policy `json:",case:ignore"`
 	// DefaultExportTo is the mesh's defaultServiceExportTo, used for entries
 	// without exportTo. Nil means "*". A non-nil empty slice means nobody, unlike in
 	// istiod, and gets the warning [EmptyExportDefault]; write "~" instead.
-	DefaultExportTo []string
+	DefaultExportTo []string `json:",omitzero,case:ignore"`
 }
 
 // A Policy gives the entries of some namespaces a visibility.
 type Policy struct {
 	// Visibility is what the policy decides; Unspecified means Public.
-	Visibility Level
+	Visibility Level `json:",case:ignore"`
 	// MatchingRules must all match. Without any the policy matches everything.
-	MatchingRules []MatchRule
+	MatchingRules []MatchRule `json:",case:ignore"`
 }
 
 // A MatchRule is one condition of a policy. The zero MatchRule never matches.
 type MatchRule struct {
 	// NamespaceSelector is matched with the labels of the entry's namespace.
-	NamespaceSelector *LabelSelector
+	NamespaceSelector *LabelSelector `json:",case:ignore"`
 }
 
 // NamespaceOnly returns a Config that makes every entry visible only in its own namespace, on every data plane.

@@ -25,14 +25,16 @@ import (
 type Change struct {
 	// Name is a host, a wildcard such as *.example.com, an address or a prefix. A wildcard or prefix covers
 	// only the names or addresses that have no more specific match before or after.
-	Name string
+	Name string `json:",case:ignore"`
 	// DNS marks a change of [Index.LookupDNS], which is listed only where it
 	// differs from the change of [Index.LookupHost].
-	DNS bool
+	DNS bool `json:",case:ignore"`
 	// Before and After are the old and new results. The zero Ref means not found.
-	Before, After Ref
+	Before, After Ref `json:",case:ignore"`
 	// Only lists the affected client namespaces, sorted. If it is nil, all are affected but those in Except.
-	Only, Except []string
+	Only []string `json:",omitzero,case:ignore"`
+	// Except lists the other client namespaces in that case, sorted.
+	Except []string `json:",case:ignore"`
 }
 
 // Affects reports whether the change applies to clients in a namespace.

@@ -34,8 +34,8 @@ func (k Kind) String() string {
 
 // A Ref identifies an entry. The zero Ref is none.
 type Ref struct {
-	Kind            Kind
-	Namespace, Name string
+	Kind            Kind   `json:",case:ignore"`
+	Namespace, Name string `json:",case:ignore"`
 }
 
 // String returns text such as "ServiceEntry team-a/github", or "none" for the
@@ -58,7 +58,7 @@ type Entry struct {
 	// Hosts are DNS names, or wildcards such as "*.example.com" that match at any
 	// depth. Case and a trailing dot are ignored. An international name must be
 	// looked up in its ASCII form, such as xn--bcher-kva.example.
-	Hosts []string
+	Hosts []string `json:",case:ignore"`
 	// Addresses are virtual IPs or ranges; see [ParseAddress]. Host bits are
 	// ignored, and IPv4-mapped IPv6 addresses are treated as IPv4.
 	//
@@ -66,12 +66,12 @@ type Entry struct {
 	// which Istio has allocated. Otherwise [Index.LookupAddr] and [Index.LookupDNS] do
 	// not find it. Istio allocates them for each host, whereas here all addresses of
 	// an entry belong to all its hosts.
-	Addresses []netip.Prefix
+	Addresses []netip.Prefix `json:",case:ignore"`
 	// ExportTo is the object's exportTo list; see [Resolver.Scope].
-	ExportTo []string
+	ExportTo []string `json:",case:ignore"`
 	// Created is the creation time, in any unit. Smaller is older. An object that has
 	// not been applied yet will be the newest, so give it math.MaxInt64.
-	Created int64
+	Created int64 `json:",case:ignore"`
 }
 
 // ParseAddress reads an address or a CIDR prefix, such as 10.0.0.1, 10.0.0.0/8

@@ -43,11 +43,11 @@ const (
 
 // IndexOptions configures an Index.
 type IndexOptions struct {
-	DataPlane DataPlane
-	Unknown   Unknown
+	DataPlane DataPlane `json:",case:ignore"`
+	Unknown   Unknown   `json:",case:ignore"`
 	// ClusterDomain is the DNS suffix of the cluster; "" means cluster.local. Dots
 	// around it are ignored, and so is case.
-	ClusterDomain string
+	ClusterDomain string `json:",case:ignore"`
 }
 
 // An Index resolves host names and addresses to entries for a client. It is

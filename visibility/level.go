@@ -2,7 +2,10 @@ package visibility
 
 // This file defines the levels of visibility.
 
-import "fmt"
+import (
+	"encoding/json"
+	"fmt"
+)
 
 // A Level is the visibility of a service. Its numbers and names match the enum
 // in Istio's mesh configuration. The zero Level is visible to nobody.
@@ -43,6 +46,19 @@ func (l *Level) UnmarshalText(text []byte) error {
 		}
 	}
 	return fmt.Errorf("visibility: %w", unknownName(string(text), levelNames[1:]))
+}
+
+// UnmarshalJSON reads the text form from a JSON string. It ignores null, at which encoding/json/v2 would
+// otherwise reset a preset Level to Unspecified, which means Public in a [Config].
+func (l *Level) UnmarshalJSON(data []byte) error {
+	var text *string
+	if json.Unmarshal(data, &text) != nil {
+		return l.UnmarshalText(data) // whose error lists the names
+	}
+	if text == nil {
+		return nil
+	}
+	return l.UnmarshalText([]byte(*text))
 }
 
 // Reason returns the status condition reason for l: Public, Namespace, None, or

@@ -23,17 +23,17 @@ const (
 // hold. An empty one matches everything, a nil one nothing.
 type LabelSelector struct {
 	// MatchLabels are labels that must be present with exactly these values.
-	MatchLabels map[string]string
+	MatchLabels map[string]string `json:",case:ignore"`
 	// MatchExpressions are further requirements.
-	MatchExpressions []Requirement
+	MatchExpressions []Requirement `json:",case:ignore"`
 }
 
 // A Requirement is a condition on one label. In and NotIn need values, the
 // other operators must not have any.
 type Requirement struct {
-	Key      string
-	Operator Operator
-	Values   []string
+	Key      string   `json:",case:ignore"`
+	Operator Operator `json:",case:ignore"`
+	Values   []string `json:",case:ignore"`
 }
 
 // A Selector is a compiled LabelSelector. It is immutable and safe for

@@ -18,11 +18,11 @@ const NoTimeout time.Duration = -1
 // request is not retried, respond with 504. Each is positive, [NoTimeout], or 0
 // for the proxy's default. Request and Attempt end at an upgrade, such as to a WebSocket.
 type Timeouts struct {
-	Request time.Duration // the whole exchange, with all attempts
-	Attempt time.Duration // one attempt, to the end of its response
-	Connect time.Duration // opening a connection
-	Read    time.Duration // waiting for the response, or for its next bytes
-	Write   time.Duration // waiting for the backend to accept more of the request
+	Request time.Duration `json:",case:ignore"` // the whole exchange, with all attempts
+	Attempt time.Duration `json:",case:ignore"` // one attempt, to the end of its response
+	Connect time.Duration `json:",case:ignore"` // opening a connection
+	Read    time.Duration `json:",case:ignore"` // waiting for the response, or for its next bytes
+	Write   time.Duration `json:",case:ignore"` // waiting for the backend to accept more of the request
 }
 
 // A Retry says when a request is tried again. A failure to connect is always a
@@ -31,36 +31,36 @@ type Retry struct {
 	// Attempts is the maximum number of attempts, including the first, so 1 turns
 	// retries off. It is 0 for the proxy's default. A proxy need not count a request
 	// that it repeats because an idle connection was closed.
-	Attempts int
+	Attempts int `json:",case:ignore"`
 	// OnReset retries if the connection breaks before the response begins.
-	OnReset bool
+	OnReset bool `json:",case:ignore"`
 	// OnTimeout retries if the Attempt, Read or Write timeout expires before the
 	// response begins.
-	OnTimeout bool
+	OnTimeout bool `json:",case:ignore"`
 	// OnStatus lists the response statuses to retry, from 400 to 599.
-	OnStatus []int
+	OnStatus []int `json:",case:ignore"`
 	// NonIdempotent permits retrying a request such as a POST after it was sent.
-	NonIdempotent bool
+	NonIdempotent bool `json:",case:ignore"`
 	// Backoff is the minimum pause between attempts.
-	Backoff time.Duration
+	Backoff time.Duration `json:",case:ignore"`
 	// Within, unless it is 0, is the time after which no further attempt begins.
-	Within time.Duration
+	Within time.Duration `json:",case:ignore"`
 }
 
 // An Affinity keeps a client on one endpoint by a cookie. The proxy sets the
 // cookie and chooses its value.
 type Affinity struct {
-	Cookie string // the name; empty for the proxy's default
+	Cookie string `json:",case:ignore"` // the name; empty for the proxy's default
 
 	// The remaining fields are the cookie's attributes, omitted if they are zero. In place of an
 	// empty Path, package sitehttp sends the route's literal prefix.
-	Path, Domain     string
-	MaxAge           time.Duration
-	Secure, HTTPOnly bool
-	SameSite         string // Strict, Lax or None
+	Path, Domain     string        `json:",case:ignore"`
+	MaxAge           time.Duration `json:",case:ignore"`
+	Secure, HTTPOnly bool          `json:",case:ignore"`
+	SameSite         string        `json:",case:ignore"` // Strict, Lax or None
 
-	Expires       time.Duration // counted from the response
-	SecureOverTLS bool          // Secure if the client uses https
+	Expires       time.Duration `json:",case:ignore"` // counted from the response
+	SecureOverTLS bool          `json:",case:ignore"` // Secure if the client uses https
 }
 
 // Validate reports why [Build] would reject a. A nil a is valid.

@@ -24,28 +24,28 @@ import (
 // Rules, Location, FromQuery and Pattern.
 type Redirect struct {
 	// Status is 300 to 308, or 426 Upgrade Required. The default is 302.
-	Status int
+	Status int `json:",case:ignore"`
 	// StatusOther is used for methods other than GET and HEAD. The default is
 	// Status.
-	StatusOther int
+	StatusOther int `json:",case:ignore"`
 
 	// Rules rewrite the client's URL into the target. Their hook must be
 	// AfterLocation. If they change the scheme, the default port of the old one is
 	// dropped, unless a rule has set it. The entries of a dialect keep it.
-	Rules []rewrite.Rule
+	Rules []rewrite.Rule `json:",case:ignore"`
 	// ListenerPort applies the Gateway API's port handling: Rules, which may be
 	// empty, start from the listener's port instead of the URL's, and a default
 	// port is omitted from the result. It is invalid with other kinds of target.
-	ListenerPort bool
+	ListenerPort bool `json:",case:ignore"`
 
 	// Location is sent verbatim and may be relative.
-	Location string
+	Location string `json:",case:ignore"`
 
 	// FromQuery names a query parameter that holds the target. That must be an
 	// absolute path, or an http or https URL whose host is in Hosts, which lists
 	// names and "*.suffix" wildcards.
-	FromQuery string
-	Hosts     []string
+	FromQuery string   `json:",case:ignore"`
+	Hosts     []string `json:",case:ignore"`
 
 	// Pattern is a regular expression matched against
 	// scheme://host[:port]/path[?query], with unreserved characters in the path
@@ -60,11 +60,11 @@ type Redirect struct {
 	// https://$1.new.example/, the error is ErrLocation. It can end the host only where the
 	// template leaves that open, as https://$1/ and https://shop.$1/ do, or if the host remains
 	// a single label.
-	Pattern  string
-	Template string
+	Pattern  string `json:",case:ignore"`
+	Template string `json:",case:ignore"`
 
 	// OnlyGET keeps Status for GET alone, so that HEAD gets StatusOther.
-	OnlyGET bool
+	OnlyGET bool `json:",case:ignore"`
 }
 
 // A RedirectRequest is the input to [Redirector.Answer].

@@ -13,13 +13,13 @@ import (
 // unique within a Result and stable unless the object's rules are reordered, so
 // it can key per-entry state across reloads.
 type Source struct {
-	Kind, Namespace, Name string // of the object, such as "Ingress"
+	Kind, Namespace, Name string `json:",case:ignore"` // of the object, such as "Ingress"
 	// Rule and Path index the object's rules and that rule's paths or matches, or
 	// are -1. An entry with Path -1 belongs to a default backend.
-	Rule, Path int
+	Rule, Path int `json:",case:ignore"`
 	// Part distinguishes entries from the same path, such as "canary-always". It may
 	// contain the hosts and paths of the object, so use [Entry.Role] to recognise an entry.
-	Part string
+	Part string `json:",case:ignore"`
 }
 
 // String returns the source in one line, such as

@@ -12,18 +12,13 @@ import (
 	"github.com/readdress/readdress/route"
 )
 
-func TestJSONv2NeedsBothOptions(t *testing.T) {
-	canary := []byte(`{"when": {"headers": [{"name": "X-Canary", "value": "always"}]}}`)
+func TestJSONv2NeedsAnOptionOnlyForUnknownKeys(t *testing.T) {
 	var r route.Route[string]
-	require.NoError(t, json.Unmarshal(canary, &r))
-	assert.Zero(t, r)
-
-	anyCase, strict := json.MatchCaseInsensitiveNames(true), json.RejectUnknownMembers(true)
-	require.NoError(t, json.Unmarshal(canary, &r, anyCase, strict))
+	require.NoError(t, json.Unmarshal([]byte(`{"when": {"headers": [{"name": "X-Canary", "value": "always"}]}}`), &r))
 	require.Len(t, r.When.Headers, 1)
 	assert.Equal(t, "always", r.When.Headers[0].Value)
 
 	misspelled := []byte(`{"when": {"haeders": []}}`)
-	assert.NoError(t, json.Unmarshal(misspelled, &r, anyCase))
-	assert.ErrorIs(t, json.Unmarshal(misspelled, &r, anyCase, strict), json.ErrUnknownName)
+	assert.NoError(t, json.Unmarshal(misspelled, &r))
+	assert.ErrorIs(t, json.Unmarshal(misspelled, &r, json.RejectUnknownMembers(true)), json.ErrUnknownName)
 }

@@ -5,6 +5,7 @@ package stored_test
 import (
 	"bytes"
 	"encoding/json"
+	jsonv2 "encoding/json/v2"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -20,6 +21,30 @@ func fromJSON[T any](data []byte) (value T, err error) {
 	decoder.DisallowUnknownFields()
 	err = decoder.Decode(&value)
 	return value, err
+}
+
+// fromJSONv2 passes no options, so a key that the decoder drops shows as a lost line of the meaning.
+func fromJSONv2[T any](data []byte) (value T, err error) {
+	err = jsonv2.Unmarshal(data, &value)
+	return value, err
+}
+
+func toJSONv2(value any) ([]byte, error) { return jsonv2.Marshal(value) }
+
+// openJSON opens the samples with both versions of encoding/json.
+func openJSON[T any](t *testing.T, pattern string) []T {
+	t.Helper()
+	stored.Open(t, pattern, fromJSONv2[T])
+	return stored.Open(t, pattern, fromJSON[T])
+}
+
+// assertReopensAsJSON writes the values with each version of encoding/json, and reads the result with each.
+func assertReopensAsJSON[T any](t *testing.T, values []T) {
+	t.Helper()
+	for _, encode := range []func(any) ([]byte, error){json.Marshal, toJSONv2} {
+		assertReopens(t, values, encode, fromJSON[T])
+		assertReopens(t, values, encode, fromJSONv2[T])
+	}
 }
 
 func fromYAML[T any](data []byte) (value T, err error) {
@@ -41,9 +66,9 @@ func checkFormat[T any](t *testing.T, folder string, exempt stored.Exempt) {
 }
 
 func checkJSON[T any](t *testing.T, folder string, exempt stored.Exempt) {
-	values := stored.Open(t, "testdata/"+folder+"/*.json", fromJSON[T])
+	values := openJSON[T](t, "testdata/"+folder+"/*.json")
 	stored.AssertComplete(t, values, exempt)
-	assertReopens(t, values, json.Marshal, fromJSON[T])
+	assertReopensAsJSON(t, values)
 }
 
 func checkYAML[T any](t *testing.T, folder string, exempt stored.Exempt) {

@@ -4,7 +4,6 @@ package stored_test
 // them is in a sample, even if it fills the same field as another key.
 
 import (
-	"encoding/json"
 	"testing"
 
 	"go.yaml.in/yaml/v3"
@@ -23,7 +22,7 @@ const (
 var notInEntries = stored.Exempt{"rewrite.Rule": hasOwnSamples, "policy.Policy.Enforcer": isNeverStored, "ingress.Code": isAnyText}
 
 func TestEntriesInJSON(t *testing.T) {
-	lists := stored.Open(t, "testdata/entries/*.json", fromJSON[[]ingress.Entry])
+	lists := openJSON[[]ingress.Entry](t, "testdata/entries/*.json")
 	stored.AssertComplete(t, lists, notInEntries)
 }
 
@@ -48,8 +47,8 @@ func TestEntriesAsAYAMLLibraryWritesThem(t *testing.T) {
 
 // Entry.MarshalJSON fills in the scheme and leaves out origins, so only what it has written comes back unchanged.
 func TestEntriesAreWrittenAsTheyAreRead(t *testing.T) {
-	lists := stored.Open(t, "testdata/entries/*.written*.json", fromJSON[[]ingress.Entry])
-	assertReopens(t, lists, json.Marshal, fromJSON[[]ingress.Entry])
+	lists := openJSON[[]ingress.Entry](t, "testdata/entries/*.written*.json")
+	assertReopensAsJSON(t, lists)
 }
 
 // partsOfEntries has the types for which encoding/json writes the names of the Go fields if they are outside an Entry.

@@ -43,7 +43,7 @@ var methods = map[string]string{
 	"visibility.Config":    "MarshalJSON UnmarshalJSON UnmarshalYAML",
 	"visibility.DataPlane": "UnmarshalJSON UnmarshalText",
 	"visibility.Kind":      "UnmarshalJSON UnmarshalText",
-	"visibility.Level":     "MarshalText UnmarshalText",
+	"visibility.Level":     "MarshalText UnmarshalJSON UnmarshalText",
 	"visibility.Unknown":   "UnmarshalJSON UnmarshalText",
 }
 
@@ -51,12 +51,8 @@ var methods = map[string]string{
 // inherits the method and loses its own keys, and a new MarshalText changes the keys of their maps.
 func TestStoredTypesKeepTheirMethodsForEncoding(t *testing.T) {
 	found := map[string]string{}
-	for _, value := range []any{
-		rewrite.Op(0), rewrite.Rule{}, rewrite.Mapping{}, redirect.Rule{}, route.Route[string]{}, split.Backend{}, options{},
-		visibility.Config{}, visibility.Entry{}, ingress.Entry{},
-		policy.Access{}, policy.ClientCertificate{}, policy.HeaderBlock{}, policy.RateLimit{}, policy.ConnectionLimit{}, policy.Opaque{},
-	} {
-		addMethods(found, reflect.TypeOf(value))
+	for of := range storedTypes() {
+		found[of.String()] = methodsForEncoding(of)
 	}
 	for _, name := range slices.Sorted(maps.Keys(found)) {
 		assert.Equal(t, methods[name], found[name], "%s: only a type that no release has had may get a new row in methods", name)
@@ -66,29 +62,60 @@ func TestStoredTypesKeepTheirMethodsForEncoding(t *testing.T) {
 // encodingMethod matches the methods that encoders and decoders look for.
 var encodingMethod = regexp.MustCompile(`^(Marshal\w+|Unmarshal\w+|Append(Text|Binary)|Gob(Encode|Decode)|(Encode|Decode)Msg\w*|IsZero|Scan)$`)
 
-// addMethods adds a type of this module and all that are in it.
-func addMethods(found map[string]string, of reflect.Type) {
-	_, isKnown := found[of.String()]
-	if isKnown {
+func methodsForEncoding(of reflect.Type) string {
+	var names []string
+	for method := range reflect.PointerTo(of).Methods() {
+		if encodingMethod.MatchString(method.Name) {
+			names = append(names, method.Name)
+		}
+	}
+	return strings.Join(names, " ")
+}
+
+// encoding/json/v2 compares names by case, and would drop "when" as an unknown key beside the field When. A type with
+// its own methods needs the tag too, because a type that is defined from it has its fields but not its methods.
+func TestStoredFieldsWithoutANameIgnoreCase(t *testing.T) {
+	for of := range storedTypes() {
+		if of.Kind() != reflect.Struct {
+			continue
+		}
+		for field := range of.Fields() {
+			name, options, _ := strings.Cut(field.Tag.Get("json"), ",")
+			if field.IsExported() && !field.Anonymous && name == "" {
+				assert.Contains(t, options, "case:ignore", `tag %v.%s with json:",case:ignore"`, of, field.Name)
+			}
+		}
+	}
+}
+
+// storedTypes returns the types of the library that users store, and all that are in those.
+func storedTypes() map[reflect.Type]bool {
+	found := map[reflect.Type]bool{}
+	for _, value := range []any{
+		rewrite.Op(0), rewrite.Rule{}, rewrite.Mapping{}, redirect.Rule{}, route.Route[string]{}, split.Backend{},
+		visibility.Config{}, visibility.Entry{}, visibility.Change{}, ingress.Entry{}, options{},
+		policy.Access{}, policy.ClientCertificate{}, policy.HeaderBlock{}, policy.RateLimit{}, policy.ConnectionLimit{}, policy.Opaque{},
+	} {
+		addTypes(found, reflect.TypeOf(value))
+	}
+	return found
+}
+
+func addTypes(found map[reflect.Type]bool, of reflect.Type) {
+	if found[of] {
 		return
 	}
 	isOurs := strings.HasPrefix(of.PkgPath(), "github.com/readdress/")
 	if isOurs {
-		var names []string
-		for method := range reflect.PointerTo(of).Methods() {
-			if encodingMethod.MatchString(method.Name) {
-				names = append(names, method.Name)
-			}
-		}
-		found[of.String()] = strings.Join(names, " ")
+		found[of] = true
 	}
 	switch kind := of.Kind(); {
 	case kind == reflect.Pointer, kind == reflect.Slice, kind == reflect.Map:
-		addMethods(found, of.Elem())
+		addTypes(found, of.Elem())
 	case kind == reflect.Struct && isOurs:
 		for field := range of.Fields() {
 			if field.IsExported() {
-				addMethods(found, field.Type)
+				addTypes(found, field.Type)
 			}
 		}
 	}

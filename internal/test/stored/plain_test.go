@@ -1,9 +1,11 @@
 package stored_test
 
-// These types have no tags, so their keys are the names of their Go fields. People write their enumerations
+// The tags of these types give no names, so their keys are the names of their Go fields. People write their enumerations
 // by name, and encoders by number.
 
 import (
+	"encoding/json"
+	jsonv2 "encoding/json/v2"
 	"testing"
 
 	"github.com/readdress/readdress/annotation"
@@ -16,15 +18,15 @@ import (
 
 // options has the settings that a program can make a part of its own file.
 type options struct {
-	Rewrite    []rewrite.Options
-	Input      []rewrite.Input
-	URL        []rewrite.URL
-	Annotation []annotation.Options
-	Route      []route.Options
-	Split      []split.Options
-	Buckets    []split.BucketOptions
-	Nginx      []split.NginxOptions
-	Index      []visibility.IndexOptions
+	Rewrite    []rewrite.Options         `json:",case:ignore"`
+	Input      []rewrite.Input           `json:",case:ignore"`
+	URL        []rewrite.URL             `json:",case:ignore"`
+	Annotation []annotation.Options      `json:",case:ignore"`
+	Route      []route.Options           `json:",case:ignore"`
+	Split      []split.Options           `json:",case:ignore"`
+	Buckets    []split.BucketOptions     `json:",case:ignore"`
+	Nginx      []split.NginxOptions      `json:",case:ignore"`
+	Index      []visibility.IndexOptions `json:",case:ignore"`
 }
 
 func TestRoutes(t *testing.T) { checkPlain[[]route.Route[string]](t, "routes") }
@@ -37,7 +39,13 @@ func TestOptions(t *testing.T) { checkPlain[options](t, "options") }
 
 // A new Op needs no sample here, because the meanings of the actions have its name and its number.
 func TestOps(t *testing.T) {
-	stored.Open(t, "testdata/ops/*.json", fromJSON[[]rewrite.Op])
+	openJSON[[]rewrite.Op](t, "testdata/ops/*.typed.json")
+	// encoding/json writes a list of any kind of bytes in base64. Version 2 refuses that unless it is told.
+	stored.Open(t, "testdata/ops/*.written.json", fromJSON[[]rewrite.Op])
+	stored.Open(t, "testdata/ops/*.written.json", func(data []byte) (ops []rewrite.Op, err error) {
+		err = jsonv2.Unmarshal(data, &ops, json.FormatBytesWithLegacySemantics(true))
+		return ops, err
+	})
 	stored.Open(t, "testdata/ops/*.yaml", fromYAML[[]rewrite.Op])
 }
 
@@ -47,7 +55,7 @@ func checkPlain[T any](t *testing.T, folder string) {
 	checkFormat[T](t, folder, nil)
 	for _, form := range []string{"typed", "written"} {
 		t.Run(form+".json", func(t *testing.T) {
-			values := stored.Open(t, "testdata/"+folder+"/*."+form+".json", fromJSON[T])
+			values := openJSON[T](t, "testdata/"+folder+"/*."+form+".json")
 			stored.AssertComplete(t, values, nil)
 		})
 	}

@@ -34,14 +34,14 @@ type Spec interface {
 
 // A Policy is a Spec together with who applies it.
 type Policy struct {
-	Spec Spec
+	Spec Spec `json:",case:ignore"`
 	// Origin is the annotation or field that asks for the policy, if there is one.
-	Origin string
+	Origin string `json:",case:ignore"`
 	// Handled is set if the caller has declared that its own code applies the policy.
-	Handled bool
+	Handled bool `json:",case:ignore"`
 	// Enforcer is what ingress.Cluster.Enforce returned for the Spec, or nil. For
 	// package sitehttp it has to be a *sitehttp.Enforcer. It is not part of the JSON.
-	Enforcer any
+	Enforcer any `json:",case:ignore"`
 }
 
 // Required reports whether p is a guard. A Policy without a Spec counts as one.
