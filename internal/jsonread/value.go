@@ -3,6 +3,7 @@ package jsonread
 // Values of a text that is known to be valid.
 
 import (
+	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -51,7 +52,7 @@ func Parse(text string) (Value, *Error) {
 	if offset == len(text) {
 		invalid = strings.Repeat(" ", offset) // for a text like "tru", it would blame a space that is not there
 	}
-	err := json.Unmarshal([]byte(invalid), new(json.RawMessage))
+	err := json.Compact(new(bytes.Buffer), []byte(invalid)) // json.Unmarshal would link its whole decoder
 	if err == nil {
 		err = errors.New("invalid JSON")
 	}
