@@ -26,7 +26,8 @@ package rewrite
 //   - The path starts with "/" and is valid on the wire. A new leading "//" is
 //     reduced to one slash, but only after the hook's last rule. A result with more
 //     dot-segments than the original yields ErrDotSegment. Hidden ones, such as "..;" and
-//     "..%2F", count too, unless the text of a rule that has matched spells them out.
+//     "..%2F", count too, unless the text of a rule that has matched spells them out. A later Clean
+//     refuses those, so put such a rule last.
 //   - Text added to the path or query is escaped, and the host is valid.
 //   - The path "*" and its query are left alone.
 //

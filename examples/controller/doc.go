@@ -16,8 +16,8 @@
 //
 // Rights to CRDs are needed only if they are used. A replica stays unready, and logs why,
 // if it lacks those for Traefik's objects or for the Gateway API while it serves such a class,
-// and it serves no route of that class. The Gateway API's rights include that to BackendTLSPolicies.
-// Without the right to HTTPProxies it does get ready, and serves none of them. An open watch
+// and it serves no route of that class. The Gateway API's rights include those to BackendTLSPolicies
+// and Namespaces. Without the right to HTTPProxies it does get ready, and serves none of them. An open watch
 // outlives its right, so a withdrawn one shows at the next read or write, or within ten minutes.
 //
 // Secrets are watched by their metadata, and only those in use are read. If that of an

@@ -139,7 +139,8 @@ func (w *ResponseWriter) FlushError() error {
 }
 
 // Hijack lets the caller take over the connection. What the client has sent already comes first from the
-// connection, and is not left in the buffer, which an httputil.ReverseProxy would ignore.
+// connection, and is not left in the buffer, which an httputil.ReverseProxy would ignore. The connection
+// is then wrapped, so do not assert that it is a *net.TCPConn.
 func (w *ResponseWriter) Hijack() (net.Conn, *bufio.ReadWriter, error) { return httpedit.Hijack(w.w) }
 
 // CloseNotify is for frameworks such as gin, which take [http.CloseNotifier] for granted. If no

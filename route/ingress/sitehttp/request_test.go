@@ -5,6 +5,7 @@ package sitehttp_test
 import (
 	"crypto/tls"
 	"net/netip"
+	"slices"
 	"strings"
 	"testing"
 
@@ -100,6 +101,7 @@ func TestRequestsThatAreNotForwarded(t *testing.T) {
 		{"URL of 100 KB", request("GET /api/" + kilobytes(100)), "431"},
 		{"header of 100 KB", get("A: " + kilobytes(100)), "431"},
 		{"header of 900 KB", get("A: " + kilobytes(900)), "431"},
+		{"501 header lines", get(slices.Repeat([]string{"A: 1"}, 500)...), "431"},
 		{"header of 2 MB", get("A: " + kilobytes(2048)), "431"},
 
 		{"unequal lengths", post(length(3), length(2)) + "abc", "400"},
@@ -246,6 +248,13 @@ func TestClientConnections(t *testing.T) {
 			for _, id := range []string{"1", "2", "3"} {
 				rig.expect(w.read(), message{"body": id})
 			}
+		})
+		rig.run("500 header lines are accepted, or more if the limit is raised", func(rig *testRig) {
+			server := sitehttp.NewServer(p)
+			rig.expect(rig.dial(rig.serve(server)).do(get(slices.Repeat([]string{"A: 1"}, 499)...)), hello)
+			server = sitehttp.NewServer(p)
+			server.MaxHeaderValueCount = 1000
+			rig.expect(rig.dial(rig.serve(server)).do(get(slices.Repeat([]string{"A: 1"}, 900)...)), hello)
 		})
 		rig.run("the header limit can be raised", func(rig *testRig) {
 			server := sitehttp.NewServer(p)
