@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"log"
@@ -8,6 +9,8 @@ import (
 	"net/http/httputil"
 	"net/url"
 	"os"
+	"slices"
+	"strconv"
 	"strings"
 	"sync/atomic"
 
@@ -55,6 +58,12 @@ func (b *backend) servers() []string {
 		return []string{b.Name}
 	}
 	return b.Servers
+}
+
+// repeats reports whether b is a copy of other, as when a canary has kept the address of the stable version.
+func (b *backend) repeats(other backend) bool {
+	sorted := func(servers []string) []string { return slices.Sorted(slices.Values(servers)) }
+	return !b.Invalid && !other.Invalid && b.Name == other.Name && slices.Equal(sorted(b.servers()), sorted(other.servers()))
 }
 
 // A user says where a request has the ID that keeps it on one backend.
@@ -168,6 +177,9 @@ func (s *service) compile(warn func(any)) error {
 		if err != nil {
 			return fmt.Errorf("backend %d: %w", i, err)
 		}
+		if twin := slices.IndexFunc(s.Backends[:i], b.repeats); twin >= 0 {
+			return fmt.Errorf("backend %d has the name and the servers of backend %d: give it its own, or add up the weights", i, twin)
+		}
 		if len(b.proxies) == 0 && !b.Invalid {
 			warn(fmt.Sprintf("backend %d counts as down, because it has no servers and its name is no address: %s", i, writeAnAddress))
 		}
@@ -194,6 +206,8 @@ func (b *backend) compile() error {
 		switch {
 		case b.proxies[server] != nil:
 			return fmt.Errorf("server %d is listed twice: delete it", i)
+		case isAddress(server) && !hasValidPort(targetOf(server)):
+			return fmt.Errorf("server %d has a port that cannot exist: write one from 1 to 65535", i)
 		case isAddress(server):
 			b.proxies[server] = rewritehttp.NewProxy(targetOf(server))
 			b.proxies[server].Transport = transport
@@ -224,4 +238,10 @@ func isAddress(name string) bool {
 	}
 	_, err := url.Parse(target.String())
 	return err == nil
+}
+
+// hasValidPort also holds without a port, which means 80.
+func hasValidPort(target *url.URL) bool {
+	port, err := strconv.ParseUint(cmp.Or(target.Port(), "80"), 10, 16)
+	return err == nil && port > 0
 }
