@@ -126,13 +126,14 @@ func passes(name string, trusted bool) bool {
 	return !isHopByHop(name)
 }
 
-// copyEndToEnd moves a response's headers to dst, except the hop-by-hop ones.
+// copyEndToEnd moves a response's headers to dst, except the hop-by-hop ones. It also leaves out Alt-Svc,
+// which would send clients past the proxy.
 func copyEndToEnd(dst, src http.Header) {
 	removeListed(src, src["Connection"])
 	merge := len(dst) > 0
 	for name, values := range src {
 		switch {
-		case isHopByHop(name):
+		case isHopByHop(name), name == "Alt-Svc":
 		case merge:
 			dst[name] = append(dst[name][:len(dst[name]):len(dst[name])], values...)
 		default:

@@ -37,6 +37,7 @@ func TestResponses(t *testing.T) {
 		{"gzip", get(), ok("\x1f\x8b\x08", "Content-Encoding: gzip"), message{"Content-Encoding": "gzip", "body": "\x1f\x8b\x08"}},
 		{"headers", get(), ok("", "A: 2", "a: caf\xe9", "Date: today", "Server: s"), message{"A": "2 | caf\xe9", "Date": "today", "Server": "s"}},
 		{"header of 30 KB", get(), ok("", "A: "+kilobytes(30)), message{"A": kilobytes(30)}},
+		{"a way past the proxy", get(), ok("", `Alt-Svc: h2="web:8443"`), message{"Alt-Svc": ""}},
 		{
 			"hop-by-hop headers", get(), ok("", "Connection: a", "A: 1", "Keep-Alive: 5", "Proxy-Authenticate: Basic", "Upgrade: h2"),
 			message{"Connection": "", "A": "", "Keep-Alive": "", "Proxy-Authenticate": "", "Upgrade": ""},
