@@ -3,11 +3,33 @@ package httpcopy
 import (
 	"bytes"
 	"encoding/base64"
+	"errors"
+	"fmt"
 	"maps"
+	"net"
 	"net/http"
 	"slices"
 	"strings"
+
+	"github.com/readdress/readdress/rewrite"
 )
+
+var errUpgrade = fmt.Errorf("the header Upgrade is not printable ASCII: %w", rewrite.ErrRefused)
+
+// CheckUpgrade returns a refusal if the request that an ErrorHandler has got offers an invalid upgrade. httputil
+// turns that down before it calls Rewrite, with an error of no particular type.
+func CheckUpgrade(header http.Header) error {
+	if strings.ContainsFunc(header.Get("Upgrade"), func(c rune) bool { return c < ' ' || c > '~' }) {
+		return errUpgrade
+	}
+	return nil
+}
+
+// IsTimeout reports whether a transport's error is a timeout.
+func IsTimeout(err error) bool {
+	failure, isOfNetwork := errors.AsType[net.Error](err)
+	return isOfNetwork && failure.Timeout()
+}
 
 // CloseAfterOffer returns the header to send with a request, and whether its connection must serve no
 // other request, even if the backend keeps it open. It does not change the given header.
@@ -30,8 +52,8 @@ func WithClose(header http.Header) http.Header {
 	return sent
 }
 
-// A Login says what the credentials of a request do to its connection. With NTLM and Negotiate, a backend may
-// serve all later requests on a connection as the user who has logged in on it.
+// A Login says what the credentials of a request do to its connection. With NTLM, Negotiate and Kerberos,
+// a backend may serve all later requests on a connection as the user who has logged in on it.
 type Login int8
 
 const (
@@ -54,7 +76,7 @@ func loginOf(credentials string) Login {
 	if end := strings.IndexAny(credentials, " \t"); end >= 0 {
 		scheme, token = credentials[:end], strings.TrimSpace(credentials[end:])
 	}
-	if !strings.EqualFold(scheme, "NTLM") && !strings.EqualFold(scheme, "Negotiate") {
+	if !strings.EqualFold(scheme, "NTLM") && !strings.EqualFold(scheme, "Negotiate") && !strings.EqualFold(scheme, "Kerberos") {
 		return NoLogin
 	}
 	// Negotiate can wrap the message in a few dozen bytes of its own. After an error, start has what precedes it.

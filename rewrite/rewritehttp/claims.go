@@ -3,9 +3,13 @@ package rewritehttp
 // The headers by which a client could speak for the proxy.
 
 import (
+	"fmt"
 	"net/http"
 	"slices"
 	"strings"
+
+	"github.com/readdress/readdress/internal/token"
+	"github.com/readdress/readdress/rewrite"
 )
 
 // pathHeaders make some backends serve another path than that of the request. gunicorn and pgAdmin cut
@@ -48,6 +52,28 @@ func removeClientClaims(header http.Header, isTrusted bool, peer string) {
 }
 
 func isUnusualInName(c rune) bool { return c != '-' && !isAlphanumeric(byte(c)) }
+
+var errRivalSpellings = fmt.Errorf("rewritehttp: a header has two spellings with different values: %w", rewrite.ErrRefused)
+
+// hasRivalSpellings reports whether a name such as X_User has other values than one that a backend may confuse it
+// with. Dropping all such names instead would lose data, such as X-Amz-Meta-File_name.
+func hasRivalSpellings(header http.Header) bool {
+	unusual := map[string][]string{} // by their folded names
+	for name, values := range header {
+		if strings.ContainsFunc(name, isUnusualInName) {
+			unusual[string(token.Fold(nil, name))] = values
+		}
+	}
+	if len(unusual) == 0 {
+		return false
+	}
+	for name, values := range header {
+		if rival, ok := unusual[string(token.Fold(nil, name))]; ok && !slices.Equal(rival, values) {
+			return true
+		}
+	}
+	return false
+}
 
 // beginsLikeForwarded reports whether name begins with X-Forwarded- in any spelling.
 func beginsLikeForwarded(name string) bool {

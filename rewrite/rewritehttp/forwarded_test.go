@@ -115,7 +115,7 @@ func TestSetForwardedOnTheWire(t *testing.T) {
 		},
 	}))
 	status, _ := sendHead(t, addr, "GET /api/x HTTP/1.1\r\nHost: shop.example\r\nX-Forwarded-Prefix: //evil.example\r\n"+
-		"X_Forwarded_Prefix: //evil.example\r\nx-forwarded_HOST: evil.example\r\nX_Forwarded_For: 192.0.2.1\r\nConnection: close, X-Forwarded-Prefix\r\n\r\n")
+		"X_Forwarded_Prefix: //evil.example\r\nx-forwarded_HOST: evil.example\r\nX_Forwarded_For: 192.0.2.1\r\nConnection: close, X-Forwarded-Host\r\n\r\n")
 	if status != 200 || got.Get("X-Forwarded-Prefix") != "/api" || got.Get("X-Forwarded-Host") != "shop.example" || got.Get("X-Forwarded-For") == "" {
 		t.Errorf("status %d, upstream got %q", status, got)
 	}

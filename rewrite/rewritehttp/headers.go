@@ -17,7 +17,8 @@ import (
 
 // ModifyResponse returns a function for httputil.ReverseProxy.ModifyResponse
 // that maps back Location, Content-Location, Refresh and Set-Cookie, and those URLs in Link that have the
-// backend's address. It removes values that [rewrite.Inverse] rejects, and never returns an error.
+// backend's address. It removes values that [rewrite.Inverse] rejects, and Alt-Svc, which would send
+// clients past the proxy. To offer an Alt-Svc of your own, set it after the call, or in a middleware.
 //
 // It also removes a URL that has the backend's address but cannot be mapped. A redirect then becomes a 502, which
 // keeps its cookies. That spares the client's own host, an https URL with a dotted name on the usual port, and
@@ -48,8 +49,14 @@ import (
 //
 // Last, it keeps the server from discarding a part of an HTTP/1 upload whose backend answers early. If the status
 // is above 299, or the length is known and below 1 MB, it waits for up to 1 MB of the response. If that has ended,
-// it discards the rest of the upload for up to five seconds, and the backend gets an error if it reads on. Any other
-// response is streamed beside the upload, with "Connection: close". Set that header before the call to stream every one.
+// it discards the rest of the upload for up to five seconds, and the backend gets an error if it reads on. If that
+// page breaks off, the function returns the cause, which is its only error.
+//
+// Any other response waits for the end of an upload with a declared length, because nginx stops sending when a
+// response begins. That wait ends after five seconds, or when the client pauses for 500 ms or the backend for 100 ms.
+// The response is then streamed beside the upload, with "Connection: close". If it is the backend that has paused,
+// and the client has asked to close its connection as nginx does, the response is first held like a refusal.
+// Set "Connection: close" before the call to stream every response at once.
 //
 // [NewProxy] has this function already. A proxy that you build by hand needs it even inside a mount, for uploads
 // and for a cookie that a backend sets as it upgrades a connection, since that header passes no writer. It has to call
@@ -68,6 +75,7 @@ func ModifyResponse(inverse func(*http.Response) rewrite.Inverse, more ...string
 	headers := mappedHeaders(more)
 	return func(res *http.Response) error {
 		claimBody(res.Request)
+		delete(res.Header, "Alt-Svc")
 		httpedit.PreventSniffing(res)
 		addVary(res)
 		wasRedirect := httpedit.IsRedirect(res.StatusCode) && len(res.Header["Location"]) > 0
@@ -78,8 +86,7 @@ func ModifyResponse(inverse func(*http.Response) rewrite.Inverse, more ...string
 		if res.StatusCode == http.StatusSwitchingProtocols && res.Request != nil {
 			mapForOuterMounts(res)
 		}
-		settleUpload(res)
-		return nil
+		return settleUpload(res)
 	}
 }
 

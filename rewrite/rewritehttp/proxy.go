@@ -39,7 +39,8 @@ import (
 //
 // A request is refused if its Connection header names another of its headers that is not hop-by-hop, because
 // a middleware may have set that one. For the same reason, the values of trailers are not forwarded. After a login
-// by NTLM or Negotiate, the backend's connection is closed, so that no other client gets it.
+// by NTLM, Negotiate or Kerberos, the backend's connection is closed, so that no other client gets it. The
+// [ProxyTransport] refuses two spellings of one header with different values.
 //
 // The proxy keeps the exact query, unless a handler has parsed the request's form. It may then drop the pairs that
 // the form lacks, such as x=1;admin=1, or answer 400. That does not replace [checking the error] of ParseForm, or
@@ -52,6 +53,9 @@ import (
 //
 //   - 400 if the request or a rewrite was refused. Such a request is never sent. An ErrorHandler gets
 //     an error that matches [rewrite.ErrRefused], or else finds that with [context.Cause].
+//   - 400 if the client's body is broken, as by an invalid chunk. The error is of the same kind, but the backend
+//     may have got the beginning of the request.
+//   - 400 if the header Upgrade is not printable ASCII. That error comes from httputil, and has no type.
 //   - 413 for an [http.MaxBytesError].
 //   - 499 if the request's context was canceled, as it is when the client has left.
 //   - 504 for a timeout.

@@ -11,11 +11,16 @@ package rewritehttp
 
 import (
 	"context"
+	"errors"
+	"fmt"
 	"io"
 	"net/http"
 	"net/http/httputil"
 	"reflect"
 	"sync/atomic"
+
+	"github.com/readdress/readdress/internal/httpcopy"
+	"github.com/readdress/readdress/rewrite"
 )
 
 // wrapBody wraps pr.Out.Body as the client's protocol requires. The wrapper for HTTP/1 is in upload.go.
@@ -34,6 +39,18 @@ func isSameBody(a, b io.ReadCloser) bool {
 	return reflect.TypeOf(a) == reflect.TypeOf(b) && (!reflect.ValueOf(a).Comparable() || a == b)
 }
 
+func isFailure(err error) bool { return err != nil && err != io.EOF }
+
+// blameClient turns the failure of a read from the client's body, such as a broken chunk, into a refusal. Otherwise
+// the backend would get the blame. It spares the failures that have a status of their own, and those of the proxy.
+func blameClient(requestCtx context.Context, failure error) error {
+	_, isTooLarge := errors.AsType[*http.MaxBytesError](failure)
+	if isTooLarge || httpcopy.IsTimeout(failure) || requestCtx.Err() != nil || errors.Is(failure, http.ErrBodyReadAfterClose) {
+		return failure
+	}
+	return fmt.Errorf("rewritehttp: the request's body is broken: %w: %w", failure, rewrite.ErrRefused)
+}
+
 // An http2Body keeps a gRPC stream from hanging when the backend ends first. The transport then waits for its
 // pending read, and if the client is silent, only closing the client's body ends that read. A substitute may
 // not pass Close on, so this type reads any substitute, but closes clientBody itself.
@@ -45,6 +62,7 @@ type http2Body struct {
 
 	// claim and Close can run at once. Each sets its flag before it reads the other, so one of them sees both.
 	isClaimed, isClosed atomic.Bool
+	wasRead             bool
 }
 
 // claim notes that no other backend will get the body, and carries out a Close that has been put off.
@@ -55,9 +73,16 @@ func (b *http2Body) claim() {
 	}
 }
 
+// Read does not blame the client for a failure of the first read, because the proxy of another backend may have
+// closed the body, and HTTP/2 has no exported error for that.
 func (b *http2Body) Read(p []byte) (int, error) {
 	b.claim()
-	return b.body.Read(p)
+	n, err := b.body.Read(p)
+	if isFailure(err) && b.isClientBody && b.wasRead && !b.isClosed.Load() {
+		err = blameClient(b.requestCtx, err)
+	}
+	b.wasRead = true
+	return n, err
 }
 
 // Close closes the client's body if it is claimed, and otherwise leaves that to claim. A substitute is closed

@@ -45,7 +45,7 @@ func TestNewProxyRemembersTheEndOfABody(t *testing.T) {
 			io.CopyN(w, r.Body, 5)
 			body.Reader = c.then
 			_, err := r.Body.Read(make([]byte, 1))
-			assert.Equal(t, c.want, err, name)
+			assert.ErrorIs(t, err, c.want, name)
 		})
 		r := httptest.NewRequest("POST", "/", body)
 		r.ContentLength = c.length

@@ -7,11 +7,11 @@ import (
 	"context"
 	"errors"
 	"log"
-	"net"
 	"net/http"
 	"net/http/httputil"
 	"net/url"
 
+	"github.com/readdress/readdress/internal/httpcopy"
 	"github.com/readdress/readdress/rewrite"
 )
 
@@ -76,15 +76,14 @@ func answerError(proxy *httputil.ReverseProxy, w http.ResponseWriter, r *http.Re
 // statusOfError also asks the context, since a transport may report its end as any error.
 func statusOfError(r *http.Request, err error) int {
 	_, isTooLarge := errors.AsType[*http.MaxBytesError](err)
-	failure, isOfNetwork := errors.AsType[net.Error](err)
 	switch ended := r.Context().Err(); {
-	case errors.Is(err, rewrite.ErrRefused), refusalOf(r) != nil:
+	case errors.Is(err, rewrite.ErrRefused), refusalOf(r) != nil, httpcopy.CheckUpgrade(r.Header) != nil:
 		return http.StatusBadRequest
 	case isTooLarge:
 		return http.StatusRequestEntityTooLarge
 	case ended == context.Canceled:
 		return statusClientLeft
-	case ended == context.DeadlineExceeded, isOfNetwork && failure.Timeout():
+	case ended == context.DeadlineExceeded, httpcopy.IsTimeout(err):
 		return http.StatusGatewayTimeout
 	}
 	return http.StatusBadGateway

@@ -8,6 +8,7 @@ import (
 	"encoding/base64"
 	"fmt"
 	"io"
+	"log"
 	"net"
 	"net/http"
 	"net/http/httptest"
@@ -24,6 +25,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritehttp"
 )
 
@@ -101,6 +103,64 @@ func TestConnectionRemovesOnlyHopByHopHeaders(t *testing.T) {
 	}
 }
 
+func TestSetUpstreamRefusesAConnectionThatNamesAHeader(t *testing.T) {
+	target := backendOf(t, func(w http.ResponseWriter, r *http.Request) { io.WriteString(w, r.Header.Get("X-Role")) })
+	for _, transport := range []http.RoundTripper{rewritehttp.NewProxyTransport(), new(http.Transport)} {
+		proxy := &httputil.ReverseProxy{
+			Rewrite:   func(pr *httputil.ProxyRequest) { rewritehttp.SetUpstream(pr, target) },
+			Transport: transport,
+			ErrorHandler: func(w http.ResponseWriter, r *http.Request, err error) {
+				assert.ErrorIs(t, err, rewrite.ErrRefused)
+				assert.ErrorIs(t, context.Cause(r.Context()), rewrite.ErrRefused)
+				w.WriteHeader(http.StatusBadRequest)
+			},
+		}
+		for connection, want := range map[string]string{"keep-alive": "guest", "X-Absent": "guest", "close, x-role": "400"} {
+			assert.Equal(t, want, outcome(proxy, requestWith(http.Header{"Connection": {connection}, "X-Role": {"guest"}}, "")), connection)
+		}
+	}
+}
+
+func TestASecondSpellingCannotOverrideAHeader(t *testing.T) {
+	proxy := rewritehttp.NewProxy(backendOf(t, func(w http.ResponseWriter, r *http.Request) { fmt.Fprint(w, r.Header["X_user"]) }))
+	for want, headers := range map[string][]http.Header{
+		"[ann]": {
+			{"X_user": {"ann"}},
+			{"X_user": {"ann"}, "X-User": {"ann"}, "X.user": {"ann"}},
+			{"X_user": {"ann"}, "X-Users": {"bob"}, "Xuser": {"bob"}},
+		},
+		"400": {
+			{"X_user": {"root"}, "X-User": {"ann"}},
+			{"X.user": {"root"}, "X-User": {"ann"}},
+			{"X_user": {"ann", "root"}, "X-User": {"ann"}},
+			{"X_user": {"root"}, "X-User": nil},
+			{"X_user": {"ann"}, "X-User": {"ann"}, "X~user": {"root"}},
+			{"X-A_b": {"root"}, "X_a-B": {"ann"}},
+		},
+	} {
+		for _, header := range headers {
+			assert.Equal(t, want, outcome(proxy, requestWith(header, "order")), header)
+		}
+	}
+}
+
+func TestAnInvalidUpgradeIsRefusedAndNotLogged(t *testing.T) {
+	var logged strings.Builder
+	proxy := rewritehttp.NewProxy(backendOf(t, func(w http.ResponseWriter, _ *http.Request) { io.WriteString(w, "page") }))
+	proxy.ErrorLog = log.New(&logged, "", 0)
+	assert.Equal(t, "400", outcome(proxy, requestWith(http.Header{"Connection": {"Upgrade"}, "Upgrade": {"wébsocket"}}, "")))
+	assert.Equal(t, "page", outcome(proxy, requestWith(http.Header{"Upgrade": {"wébsocket"}}, "")), "without Connection, it is no offer")
+	assert.Empty(t, logged.String())
+}
+
+func TestOnlyTheProxysOwnAltSvcReachesTheClient(t *testing.T) {
+	proxy := rewritehttp.NewProxy(backendOf(t, func(w http.ResponseWriter, _ *http.Request) { w.Header().Set("Alt-Svc", `h2="web:8443"`) }))
+	w := httptest.NewRecorder()
+	w.Header().Set("Alt-Svc", `h3=":443"`)
+	proxy.ServeHTTP(w, httptest.NewRequest("GET", "/", nil))
+	assert.Equal(t, []string{`h3=":443"`}, w.Header()["Alt-Svc"])
+}
+
 func TestAConnectionThatMayBeLoggedInOrConfusedIsClosed(t *testing.T) {
 	token := func(text string) string {
 		return base64.StdEncoding.EncodeToString([]byte(text + strings.Repeat("x", 200)))
@@ -120,6 +180,7 @@ func TestAConnectionThatMayBeLoggedInOrConfusedIsClosed(t *testing.T) {
 		{credentials: "NTLM " + third, closes: true, connection: "close"},
 		{credentials: "NTLM\t" + third, closes: true, connection: "close"},
 		{credentials: "negotiate  YIIB", closes: true, connection: "close"},
+		{credentials: "Kerberos YIIB", closes: true, connection: "close"},
 		{credentials: "Negotiate !", closes: true, connection: "close"},
 		{credentials: "Negotiate YIIB", upgrade: "websocket", closes: true, connection: "Upgrade, close"},
 		{upgrade: "websocket", connection: "Upgrade"},

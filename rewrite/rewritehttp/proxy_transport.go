@@ -24,7 +24,7 @@ import (
 //   - It withholds interim responses, as [ProxyTransport] describes.
 //   - It ends an HTTP/1 client's upload with a timeout if the backend neither reads nor sends anything for ten minutes.
 //   - It still reads the response of a backend that refuses an upload and closes its connection. A DialContext
-//     of your own has to call the old one to keep that.
+//     of your own has to call the old one to keep that. Its connections are wrapped, and are no *net.TCPConn.
 //
 // The proxies of [NewProxy] share one already. Make your own to change a setting, and then use it for
 // all your proxies and across reloads, because each has its own idle connections. A ServerName in
@@ -56,6 +56,13 @@ func NewProxyTransport() *ProxyTransport {
 //
 // To pass interim responses on, give the proxy the field Transport instead. Then set the headers of your
 // middleware in ModifyResponse, and do not put the proxy inside a TimeoutHandler, which would turn an error into 200.
+// The proxy then also does without the following.
+//
+// It refuses a request that has two spellings of one header with different values, such as X_User and X-User, with an
+// error that matches [rewrite.ErrRefused]. PHP and WSGI read both as one header, so a client could override yours.
+//
+// It sends the first message of a login by NTLM on an HTTP/1 connection of its own. After a 401, that waits for ten
+// seconds for the last message, which has to come on the same connection of the client, and to go to the same server.
 type ProxyTransport struct{ *http.Transport }
 
 // Clone returns a deep copy of t, which withholds interim responses too.
@@ -67,6 +74,20 @@ func (t *ProxyTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 	if !isOfProxy {
 		return t.Transport.RoundTrip(r)
 	}
+	if hasRivalSpellings(r.Header) {
+		if r.Body != nil {
+			r.Body.Close()
+		}
+		return nil, errRivalSpellings
+	}
+	if login := httpcopy.LoginOf(r.Header); login != httpcopy.NoLogin {
+		return t.forwardLogin(r, login)
+	}
+	return t.forward(r)
+}
+
+// forward sends a request that a proxy has made.
+func (t *ProxyTransport) forward(r *http.Request) (*http.Response, error) {
 	send := t.send
 	if mayStall(r) {
 		send = t.sendWatched

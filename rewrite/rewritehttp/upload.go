@@ -29,7 +29,7 @@ type upload struct {
 	isLast     bool // the client has asked to close its connection
 
 	mu      sync.Mutex
-	changed sync.Cond // of mu; is signalled when a read has ended, and by Close
+	changed sync.Cond // of mu; is signalled when a read begins or ends, and by Close
 	attempt
 	isClaimed bool // a read has begun, so no other backend can get all of it
 	wasRead   bool // an earlier attempt has got some bytes
@@ -42,6 +42,7 @@ type attempt struct {
 	isFinished bool  // it has got all of them
 	isStopped  bool  // it gets no more
 	isClosed   bool  // it has called Close
+	readErr    error // of a read that has failed, unless the body had been closed
 
 	staysOpen  bool         // a response is awaited or is being passed on, so Close is put off
 	isCloseDue bool         // that has happened
@@ -93,6 +94,8 @@ func (u *upload) Read(p []byte) (int, error) {
 	n, err := u.body.Read(p)
 	if n == 0 && err == io.EOF && u.isUsedUp() {
 		err = errUsedUp
+	} else if isFailure(err) && !u.hasCallersSubstitute() {
+		err = blameClient(u.requestCtx, err)
 	}
 	state, err := u.endRead(n, err)
 	// If the response begins before a client has been told to continue, the server closes the body.
@@ -109,6 +112,7 @@ func (u *upload) beginRead() bool {
 	defer u.mu.Unlock()
 	if !u.isStopped {
 		u.isClaimed, u.isReading = true, true
+		u.changed.Broadcast()
 	}
 	return !u.isStopped
 }
@@ -122,12 +126,21 @@ func (u *upload) endRead(n int, err error) (attempt, error) {
 	if u.isFinished && errors.Is(err, http.ErrBodyReadAfterClose) {
 		err = io.EOF
 	}
+	if isFailure(err) && !errors.Is(err, http.ErrBodyReadAfterClose) {
+		u.readErr = err
+	}
 	u.received += int64(n)
 	// The server returns EOF together with the last byte, but a middleware's reader may not pass that on.
 	u.isFinished = err == io.EOF || u.received == u.length
 	u.isReading = false
 	u.changed.Broadcast()
 	return u.attempt, err
+}
+
+func (u *upload) failure() error {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	return u.readErr
 }
 
 // Close leaves the client's body open for another backend unless it is claimed. While an unfinished upload stays

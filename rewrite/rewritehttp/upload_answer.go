@@ -8,10 +8,13 @@ package rewritehttp
 //
 //   - A refusal, such as a 413, or any short page is held until it is whole. The backend is then done, so the
 //     rest of the upload is discarded, and the page follows on a connection that stays open.
-//   - Any other answer, such as an echo or a report of progress, is streamed with that header.
+//   - Any other answer, such as an echo or a report of progress, is streamed with that header. nginx, however,
+//     stops sending when an answer begins, and the server would wait for the rest before it ends that answer. So
+//     an upload with a declared length first gets a chance to finish.
 
 import (
 	"bytes"
+	"cmp"
 	"io"
 	"net/http"
 	"strconv"
@@ -21,32 +24,47 @@ import (
 const (
 	maxHeldPage       = 1 << 20
 	maxWaitForUpgrade = 5 * time.Second
+	maxClientPause    = 500 * time.Millisecond // it may be waiting for the answer
+	maxBackendPause   = 100 * time.Millisecond // it may be waiting until its answer is read
 )
 
 // settleUpload is the step of ModifyResponse that treats an early answer.
-func settleUpload(res *http.Response) {
+func settleUpload(res *http.Response) error {
 	u := uploadOf(res.Request)
 	if u == nil {
-		return
+		return nil
 	}
 	if res.StatusCode == http.StatusSwitchingProtocols {
 		finishBeforeTunnel(u, res)
-		return
+		return nil
 	}
 	answer := u.follow(res)
 	if answer == nil {
-		return
+		return nil
 	}
 	if res.Header.Get("Connection") == "close" {
 		answer.atEnd = leaveRest
-		return
+		return nil
 	}
 	isShort := 0 <= res.ContentLength && res.ContentLength < maxHeldPage
-	isHeld := (res.StatusCode > 299 || isShort) && holdPage(res)
-	// An unclaimed body is not discarded, because reading it would tell the client to continue, and because the
-	// caller can still give it to another backend.
-	if isHeld && (!u.stop() || u.discardRest(maxDiscard)) {
-		return
+	holds := res.StatusCode > 299 || isShort
+	if !holds && u.length >= 0 {
+		isFinished, hasBackendPaused := u.awaitEnd()
+		if isFinished {
+			return nil
+		}
+		holds = hasBackendPaused && u.isLast // as nginx asks for by default
+	}
+	if holds {
+		isWhole, err := holdPage(res)
+		if err != nil {
+			return cmp.Or(u.failure(), err) // a transport drops its connection after a failed read of the upload
+		}
+		// An unclaimed body is not discarded, because reading it would tell the client to continue, and because the
+		// caller can still give it to another backend.
+		if isWhole && (!u.stop() || u.discardRest(maxDiscard)) {
+			return nil
+		}
 	}
 	if !u.closesGently() {
 		answer.atEnd = discardRest
@@ -54,19 +72,50 @@ func settleUpload(res *http.Response) {
 	res.Header.Set("Connection", "close")
 	// The server waits for the client before it sends what is left in its buffer. This makes httputil flush each write.
 	res.ContentLength = -1
+	return nil
+}
+
+// awaitEnd waits as long as the upload goes on, within the limit for discarding one. The time of a read is the
+// client's, and that between two reads is the backend's.
+func (u *upload) awaitEnd() (isFinished, hasBackendPaused bool) {
+	deadline := time.Now().Add(u.timeToDiscard())
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	for !u.isFinished && !u.isClosed && !u.isStopped && time.Now().Before(deadline) {
+		received, wasReading, pause := u.received, u.isReading, maxBackendPause
+		if wasReading {
+			pause = maxClientPause
+		}
+		hasMoved := func() bool { return u.received != received || u.isReading != wasReading || u.isClosed }
+		if !u.waitUntil(hasMoved, min(pause, time.Until(deadline))) {
+			return false, !wasReading && time.Now().Before(deadline)
+		}
+	}
+	return u.isFinished, u.isClosed && u.readErr == nil
+}
+
+// waitUntil reports whether holds has come true within the limit. The caller has locked u.mu.
+func (u *upload) waitUntil(holds func() bool, limit time.Duration) bool {
+	isLate := false
+	timer := time.AfterFunc(limit, func() {
+		u.mu.Lock()
+		defer u.mu.Unlock()
+		isLate = true
+		u.changed.Broadcast()
+	})
+	defer timer.Stop()
+	for !holds() && !isLate {
+		u.changed.Wait()
+	}
+	return holds()
 }
 
 // finishBeforeTunnel waits for the end of the body, behind which the new protocol begins. Otherwise the transport
 // and the tunnel would both read from the client. If the body does not end, the proxy fails for lack of a protocol.
 func finishBeforeTunnel(u *upload, res *http.Response) {
-	defer time.AfterFunc(maxWaitForUpgrade, func() {
-		u.stop()
-		u.changed.Broadcast()
-	}).Stop()
 	u.mu.Lock()
-	for !u.isFinished && !u.isClosed && !u.isStopped {
-		u.changed.Wait()
-	}
+	hasEnded := u.waitUntil(func() bool { return u.isFinished || u.isClosed || u.isStopped }, maxWaitForUpgrade)
+	u.isStopped = u.isStopped || !hasEnded
 	isCut := u.isClaimed && !u.isFinished
 	u.mu.Unlock()
 	if isCut {
@@ -94,12 +143,12 @@ func (u *upload) follow(res *http.Response) *earlyAnswer {
 }
 
 // holdPage reads the body of res ahead, and reports whether it has ended within maxHeldPage.
-func holdPage(res *http.Response) bool {
+func holdPage(res *http.Response) (isWhole bool, err error) {
 	page := new(bytes.Buffer)
-	_, err := io.CopyN(page, res.Body, maxHeldPage)
-	isWhole, rest := err == io.EOF, io.Reader(res.Body)
-	if err != nil {
-		rest = failedReader{err}
+	_, err = io.CopyN(page, res.Body, maxHeldPage)
+	isWhole = err == io.EOF
+	if err != nil && !isWhole {
+		return false, err
 	}
 	if isWhole && res.ContentLength < 0 && page.Len() > 0 && len(res.Trailer) == 0 { // so the client sees where it ends
 		res.ContentLength = int64(page.Len())
@@ -108,13 +157,9 @@ func holdPage(res *http.Response) bool {
 	res.Body = struct {
 		io.Reader
 		io.Closer
-	}{io.MultiReader(page, rest), res.Body}
-	return isWhole
+	}{io.MultiReader(page, res.Body), res.Body}
+	return isWhole, nil
 }
-
-type failedReader struct{ err error }
-
-func (r failedReader) Read([]byte) (int, error) { return 0, r.err }
 
 // An earlyAnswer is the body of such a response.
 type earlyAnswer struct {

@@ -18,9 +18,13 @@ import (
 // It is a part for a proxy that you build by hand; [NewProxy] is a whole one. Give yours a
 // [NewProxyTransport], because the default transport obeys HTTP_PROXY, and a forward proxy would
 // connect to the Host that the client has chosen. As NewProxy does, SetUpstream withdraws an offer to
-// upgrade to h2c, and closes the backend's connection after a login by NTLM or Negotiate. It also closes that after
-// an offer with a body, which a backend that declines the offer may read as another request.
+// upgrade to h2c, and closes the backend's connection after a login by NTLM, Negotiate or Kerberos. It also
+// closes that after an offer with a body, which a backend that declines the offer may read as another request.
 // It wraps the body of an HTTP/1 request, so that [ModifyResponse] can treat an early answer.
+//
+// It refuses a request whose Connection header names another of its headers that is not hop-by-hop, because a
+// middleware may have set that one. It then cancels the context of pr.Out, which is never sent. Let your
+// ErrorHandler answer 400 if its error, or the [context.Cause] of its request, matches [rewrite.ErrRefused].
 //
 // It also restores the query that [Middleware] or [With] produced, from which
 // httputil has dropped parameters it cannot parse, such as "a=1;b=2". Edit
@@ -37,6 +41,10 @@ import (
 // Out.Host is empty. To avoid that, use a target without a path and add the
 // prefix with a rule.
 func SetUpstream(pr *httputil.ProxyRequest, target *url.URL) {
+	if refusal := checkConnection(pr.In.Header); refusal != nil {
+		makeUnsendable(pr.Out, refusal)
+		return
+	}
 	restoreQuery(pr)
 	sendTo(pr, target)
 	secureConnection(pr.Out)

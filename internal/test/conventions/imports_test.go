@@ -164,7 +164,7 @@ var importRules = []importRule{
 	},
 	{
 		pkg: "rewrite/rewritehttp",
-		module: []string{
+		module: []string{"internal/token",
 			"internal/escape", "internal/hostname", "internal/httpcopy", "internal/httpedit", "internal/inspect", "internal/inspect/inrewrite",
 			"internal/nilcheck", "internal/placeholder", "internal/slip", "internal/vary", "rewrite",
 		},
@@ -302,7 +302,7 @@ var importRules = []importRule{
 	},
 	{
 		pkg:    "split/splithttp",
-		module: []string{"internal/inspect/insplit", "split"},
+		module: []string{"internal/...", "rewrite", "split"},
 		fix:    "a pool serves any httputil.ReverseProxy: let the caller make the proxies",
 	},
 	{

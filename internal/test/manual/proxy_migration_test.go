@@ -153,7 +153,7 @@ func TestAnErrorHandlerLeavesRefusalsToTheOldOne(t *testing.T) {
 	assert.Equal(t, http.StatusBadRequest, status(healthy, httptest.NewRequest("GET", "/a/../x", nil)))
 	assert.Equal(t, 499, status(healthy, httptest.NewRequestWithContext(canceled, "GET", "/cart", nil)))
 	assert.Equal(t, ownStatus, status(down, httptest.NewRequest("GET", "/cart", nil)))
-	assert.Equal(t, ownStatus, status(healthy, httptest.NewRequest("POST", "/cart", iotest.ErrReader(errors.New("a broken upload")))))
+	assert.Equal(t, http.StatusBadRequest, status(healthy, httptest.NewRequest("POST", "/cart", iotest.ErrReader(errors.New("a broken upload")))))
 }
 
 func TestOnlyTheBalancersHeadersAreKept(t *testing.T) {

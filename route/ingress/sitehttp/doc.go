@@ -85,6 +85,7 @@
 // HTTP/1.1 client has been given a Content-Length. Fields that may not be trailers, such as
 // Content-Type, are left out, and HTTP/1.0 clients get no trailers. A response with an invalid
 // Content-Length gets 502, except that net/http removes the field from HTTP/2.
+// A backend's Alt-Svc is left out, because it would send clients past the proxy.
 //
 // # Bodies and connections
 //
@@ -109,7 +110,7 @@
 // the request is gRPC. In that case a TLS backend that has no HTTP/2 is asked in HTTP/1.1. The
 // Handler holds all connections itself, so nothing is repeated without its knowledge. An HTTP/1.1
 // connection is reused only if its last response was read to the end, nothing has arrived since,
-// and the backend's Keep-Alive timeout is not near. One that has carried NTLM or Negotiate
+// and the backend's Keep-Alive timeout is not near. One that has carried NTLM, Negotiate or Kerberos
 // credentials serves no other client. An offer to upgrade that has a body is the last request of its
 // connection, because a backend that declines it may read the body as another request.
 //

@@ -124,7 +124,7 @@ func TestAnnouncedKeepAlive(t *testing.T) {
 
 func TestLoginsStayWithTheirClients(t *testing.T) {
 	everyPool(t, func(rig *testRig, start func(behavior, ingress.Retry) (*proxy, *backend)) {
-		for _, scheme := range []string{"NTLM", "negotiate"} {
+		for _, scheme := range []string{"NTLM", "negotiate", "Kerberos"} {
 			var last sync.Map // the previous credentials on each connection
 			p, _ := start(func(w *wire, r message) {
 				previous, _ := last.Swap(w, r["Authorization"])

@@ -1,0 +1,142 @@
+package rewritehttp_test
+
+// Logins by NTLM, whose two messages have to share a connection.
+
+import (
+	"bufio"
+	"context"
+	"crypto/tls"
+	"crypto/x509"
+	"encoding/base64"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"net/http/httptest"
+	"net/url"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/readdress/readdress/rewrite/rewritehttp"
+)
+
+const ntlmSignature = "NTLMSSP\x00"
+
+// ntlmMessage returns credentials of the type 1 or 3, with a name in place of the real contents.
+func ntlmMessage(kind byte, name string) string {
+	return "NTLM " + base64.StdEncoding.EncodeToString([]byte(ntlmSignature+string([]byte{kind, 0, 0, 0})+name))
+}
+
+// An ntlmConnection is what a backend knows of one connection.
+type ntlmConnection struct{ challenged, user string }
+
+func (c *ntlmConnection) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	token, _ := base64.StdEncoding.DecodeString(strings.TrimPrefix(r.Header.Get("Authorization"), "NTLM "))
+	if message, ok := strings.CutPrefix(string(token), ntlmSignature); ok {
+		kind, name := message[0], message[4:]
+		switch {
+		case kind == 1:
+			*c = ntlmConnection{challenged: name}
+		case name == c.challenged:
+			*c = ntlmConnection{user: name}
+		}
+	}
+	if c.user == "" {
+		w.WriteHeader(http.StatusUnauthorized)
+	}
+	io.WriteString(w, c.user)
+}
+
+func TestLoginsThatOverlapSucceedAndAreNotShared(t *testing.T) {
+	type key struct{}
+	for _, isHTTPS := range []bool{false, true} {
+		backend := httptest.NewTestServer(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			r.Context().Value(key{}).(*ntlmConnection).ServeHTTP(w, r)
+		}))
+		backend.Config.ConnContext = func(ctx context.Context, _ net.Conn) context.Context {
+			return context.WithValue(ctx, key{}, new(ntlmConnection))
+		}
+		transport := rewritehttp.NewProxyTransport()
+		if isHTTPS {
+			backend.EnableHTTP2, backend.TLS = true, &tls.Config{NextProtos: []string{"h2", "http/1.1"}}
+			backend.StartTLS()
+			transport.TLSClientConfig = &tls.Config{RootCAs: x509.NewCertPool()}
+			transport.TLSClientConfig.RootCAs.AddCert(backend.Certificate())
+		} else {
+			backend.Start()
+		}
+		target, _ := url.Parse(backend.URL)
+		proxy := rewritehttp.NewProxy(target)
+		proxy.Transport = transport
+		front := serve(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			r.RemoteAddr = "192.0.2.1:0" // as a middleware for a load balancer sets it
+			proxy.ServeHTTP(w, r)
+		}))
+		connect := func() func(credentials string) string {
+			client := new(http.Transport)
+			t.Cleanup(client.CloseIdleConnections)
+			return func(credentials string) string {
+				r, _ := http.NewRequest("POST", "http://"+front, strings.NewReader("order"))
+				r.Header.Set("Authorization", credentials)
+				res, err := client.RoundTrip(r)
+				require.NoError(t, err)
+				defer res.Body.Close()
+				page, _ := io.ReadAll(res.Body)
+				return fmt.Sprint(res.StatusCode, " ", string(page))
+			}
+		}
+		ann, bob, stranger := connect(), connect(), connect()
+		for range 3 {
+			assert.Equal(t, "401 ", stranger(""))
+			ann(ntlmMessage(1, "ann"))
+			bob(ntlmMessage(1, "bob"))
+			assert.Equal(t, "401 ", stranger(ntlmMessage(3, "ann")))
+			assert.Equal(t, "200 ann", ann(ntlmMessage(3, "ann")))
+			assert.Equal(t, "200 bob", bob(ntlmMessage(3, "bob")))
+		}
+	}
+}
+
+func TestAnUnfinishedLoginHoldsOneConnectionForTenSeconds(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var open atomic.Int32
+		transport := rewritehttp.NewProxyTransport()
+		transport.DialContext = func(context.Context, string, string) (net.Conn, error) {
+			near, far := net.Pipe()
+			open.Add(1)
+			go func() {
+				defer open.Add(-1)
+				requests := bufio.NewReader(far)
+				for r, err := http.ReadRequest(requests); err == nil; r, err = http.ReadRequest(requests) {
+					fmt.Fprintf(far, "HTTP/1.1 %s No\r\nContent-Length: 2\r\n\r\nno", r.URL.Path[1:])
+				}
+			}()
+			return near, nil
+		}
+		proxy := rewritehttp.NewProxy(anyTarget)
+		proxy.Transport = transport
+		openAfter := func(status, client string) int32 {
+			r := httptest.NewRequest("GET", "/"+status, nil)
+			r.RemoteAddr = client
+			r.Header.Set("Authorization", ntlmMessage(1, "ann"))
+			outcome(proxy, r)
+			synctest.Wait()
+			return open.Load()
+		}
+		assert.EqualValues(t, 0, openAfter("200", "192.0.2.1:1"))
+		for range 5 {
+			assert.EqualValues(t, 1, openAfter("401", "192.0.2.1:1"))
+			time.Sleep(9 * time.Second)
+		}
+		assert.EqualValues(t, 2, openAfter("401", "192.0.2.1:2"))
+		time.Sleep(10 * time.Second)
+		synctest.Wait()
+		assert.Zero(t, open.Load())
+	})
+}
