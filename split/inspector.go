@@ -2,13 +2,12 @@ package split
 
 import "github.com/readdress/readdress/internal/inspect/insplit"
 
-func init() { insplit.Validity = func(picker any) []bool { return picker.(*Picker).validity() } }
+func init() { insplit.Backends = func(p any) ([]string, []bool) { return p.(*Picker).describe() } }
 
-// validity says for each backend whether it is valid. Package splithttp needs that, and users have their own list.
-func (p *Picker) validity() []bool {
-	valid := make([]bool, len(p.members))
-	for i := range valid {
-		valid[i] = p.isValid(i)
+// describe returns the name and the validity of each backend. Package splithttp needs those, and users have their own list.
+func (p *Picker) describe() (names []string, valid []bool) {
+	for i, m := range p.members {
+		names, valid = append(names, m.name), append(valid, p.isValid(i))
 	}
-	return valid
+	return names, valid
 }

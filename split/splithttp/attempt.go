@@ -6,13 +6,15 @@ import (
 	"cmp"
 	"errors"
 	"io"
-	"log"
 	"net/http"
 	"net/http/httptrace"
 	"net/http/httputil"
 	"net/url"
 	"sync/atomic"
 	"time"
+
+	"github.com/readdress/readdress/internal/httpcopy"
+	"github.com/readdress/readdress/rewrite"
 )
 
 const maxReceivers = 3
@@ -34,12 +36,14 @@ type attempt struct {
 	isDialing    atomic.Bool // the transport has asked for a connection, and has not got one
 
 	began       time.Time
+	answers     uint64      // how many the server had given by then
+	isFirstOwed atomic.Bool // the server owed no answer before this one
 	hasResponse bool
 }
 
 func (r request) send(w http.ResponseWriter, t turn) {
 	defer t.end()
-	a := &attempt{request: r, server: t.server, proxy: *t.server.proxy, began: time.Now()}
+	a := &attempt{request: r, server: t.server, proxy: *t.server.proxy, began: time.Now(), answers: t.server.silence.answers.Load()}
 	a.proxy.ModifyResponse, a.proxy.ErrorHandler = a.receive, a.fail
 	a.trace.GetConn, a.trace.GotConn = a.getConn, a.gotConn
 	a.in = *r.original.WithContext(httptrace.WithClientTrace(r.original.Context(), &a.trace))
@@ -49,7 +53,14 @@ func (r request) send(w http.ResponseWriter, t turn) {
 	a.proxy.ServeHTTP(w, &a.in)
 }
 
-func (a *attempt) getConn(string) { a.isDialing.Store(true) }
+// getConn already counts the request as one that the server has got, because a frozen one stalls a TLS handshake too.
+func (a *attempt) getConn(address string) {
+	a.isDialing.Store(true)
+	a.isFirstOwed.CompareAndSwap(false, a.server.silence.schedule())
+	if a.server.address.Load() != address {
+		a.server.address.Store(address)
+	}
+}
 
 func (a *attempt) gotConn(httptrace.GotConnInfo) {
 	a.isDialing.Store(false)
@@ -60,6 +71,7 @@ func (a *attempt) gotConn(httptrace.GotConnInfo) {
 // receive is the ModifyResponse of the attempt.
 func (a *attempt) receive(res *http.Response) error {
 	a.hasResponse = true
+	a.server.noteAnswer()
 	if a.body != nil {
 		a.body.isAnswered.Store(true)
 	}
@@ -72,34 +84,64 @@ func (a *attempt) receive(res *http.Response) error {
 // fail is the ErrorHandler of the attempt. The next one has to run inside it, because the proxy closes the
 // body when it returns. That attempt starts from the original request, since out is already rewritten.
 func (a *attempt) fail(w http.ResponseWriter, out *http.Request, failure error) {
+	failure = cmp.Or(httpcopy.CheckUpgrade(out.Header), failure)
+	_, isTooLarge := errors.AsType[*http.MaxBytesError](failure)
+	isRefused := isTooLarge || errors.Is(failure, rewrite.ErrRefused)
+	if isRefused && a.isFirstOwed.Load() { // the server has had no chance to answer
+		a.server.silence.end()
+	}
 	// The context ends if the client has left or the proxy has refused the request, which is not the server's fault.
-	isOver := a.hasResponse || out.Context().Err() != nil
+	isOver := a.hasResponse || isRefused || out.Context().Err() != nil
 	isUnreachable := a.isDialing.Load() && (!isOver || time.Since(a.began) >= slowDial)
-	isNews := !isUnreachable || a.server.noteUnreachable()
+	if isUnreachable {
+		a.server.noteUnreachable(withoutURL(failure))
+	}
 	if isOver {
 		a.answer(w, out, failure)
 		return
 	}
-	wasReceived := !isUnreachable || a.wasConnected.Load()
-	if wasReceived {
-		a.receivers++
-	}
-	var next turn
-	if a.mayRepeat(out, wasReceived) {
-		if a.tried == nil {
-			a.tried = make(map[*server]bool)
-		}
-		a.tried[a.server] = true
-		next = a.nextTurn()
-	}
+	isLogged := isUnreachable || a.noteSilence(failure)
+	next := a.turnAfter(out, failure, !isUnreachable || a.wasConnected.Load())
 	if next.server == nil {
 		a.answer(w, out, failure)
 		return
 	}
-	if isNews {
-		a.logf("splithttp: trying another server, because %s has failed: %v", out.URL.Host, withoutURL(failure))
+	if !isLogged {
+		a.server.logf("splithttp: trying another server, because %v has failed: %v", a.server, withoutURL(failure))
 	}
 	a.send(w, next)
+}
+
+// noteSilence is for an attempt that has ended without a response. It reports whether it has logged the failure.
+func (a *attempt) noteSilence(failure error) (isLogged bool) {
+	if !a.wasConnected.Load() || a.hasServedOthers() {
+		return false
+	}
+	a.server.silence.beginNow()
+	return a.server.report("is silent", withoutURL(failure))
+}
+
+func (a *attempt) hasServedOthers() bool { return a.server.silence.answers.Load() != a.answers }
+
+// turnAfter returns the turn of the next attempt, or the zero turn if this one was the last.
+func (a *attempt) turnAfter(out *http.Request, failure error, wasReceived bool) turn {
+	if wasReceived {
+		a.receivers++
+	}
+	if wasReceived && httpcopy.IsTimeout(failure) {
+		if a.hasServedOthers() { // so it is the request that is slow, and it would be as slow elsewhere
+			return turn{}
+		}
+		a.receivers = max(a.receivers, maxReceivers-1) // which leaves one more
+	}
+	if !a.mayRepeat(out, wasReceived) {
+		return turn{}
+	}
+	if a.tried == nil {
+		a.tried = make(map[*server]bool)
+	}
+	a.tried[a.server] = true
+	return a.nextTurn()
 }
 
 // mayRepeat reports whether the request cannot have been executed, or may be executed twice.
@@ -113,18 +155,19 @@ func (a *attempt) mayRepeat(out *http.Request, wasReceived bool) bool {
 	return onlyReads(a.original) && onlyReads(out) && a.receivers < maxReceivers
 }
 
-// answer leaves the failure to the server's proxy, or does what an httputil.ReverseProxy does by default.
+// answer leaves the failure to the server's proxy, or does what an httputil.ReverseProxy does by default, unless
+// the request has been refused.
 func (a *attempt) answer(w http.ResponseWriter, out *http.Request, failure error) {
 	if handle := a.server.proxy.ErrorHandler; handle != nil {
 		handle(w, out, failure)
 		return
 	}
-	a.logf("http: proxy error: %v", withoutURL(failure))
+	if errors.Is(failure, rewrite.ErrRefused) {
+		w.WriteHeader(http.StatusBadRequest)
+		return
+	}
+	a.server.logf("http: proxy error: %v", withoutURL(failure))
 	w.WriteHeader(http.StatusBadGateway)
-}
-
-func (a *attempt) logf(format string, args ...any) {
-	cmp.Or(a.proxy.ErrorLog, log.Default()).Printf(format, args...)
 }
 
 // withoutURL keeps the query out of the log, where a transport that uses an http.Client would put it.

@@ -5,11 +5,16 @@
 package splithttp
 
 import (
+	"bufio"
+	"cmp"
 	"fmt"
+	"net"
 	"net/http"
 	"net/http/httputil"
 	"slices"
+	"strconv"
 
+	"github.com/readdress/readdress/internal/httpedit"
 	"github.com/readdress/readdress/internal/inspect/insplit"
 	"github.com/readdress/readdress/split"
 )
@@ -29,25 +34,36 @@ import (
 //
 //   - No connection was made, and nothing has read its body.
 //   - It is a GET or HEAD without a body, and has got no readable response, not even a 500. At most three servers
-//     receive it, so that a request which crashes its server cannot reach all of them.
+//     receive it, so that a request which crashes its server cannot reach all of them. After a timeout it goes
+//     on once at most, and only if its server has answered no other request meanwhile.
 //
 // The handler sends nothing else twice. An [http.Transport], however, repeats an idempotent request to the same
 // server if a connection fails that it has used before. A request changes its version only if that has no server
 // left, and never to one that is Invalid or has the weight 0.
 //
+// # Servers that are passed over
+//
 // A server that could not be reached is paused for a second, after which one request tries it. So is one whose client
 // has left after waiting a second for a connection. Paused servers get other requests only if nothing else is left.
 //
+// A server is silent if it has answered nothing since a request that it got a second ago, or since one that has ended
+// without a response, unless that was refused or its client has left. So is a server that is frozen or hangs up, until
+// it sends any response. It keeps its next turn, and then gets single requests, at waits that double from one
+// second to ten. Its other turns go to the servers of its own version, and if those are all silent, they share as usual.
+//
+// The requests that a frozen server does get wait for the transport's ResponseHeaderTimeout, or until their clients
+// leave. A server that only holds long polls counts as silent too, so it can get fewer of them than its share.
+//
 // The handler learns of connections through package httptrace. A transport of your own has to pass the request's
-// context on to an http.Transport, and needs another context for a request of its own. A server that accepts
-// connections but never answers is not paused, and fails only by the transport's ResponseHeaderTimeout. A GET
-// can wait that long three times.
+// context on to an http.Transport, and needs another context for a request of its own.
 //
 // # Errors
 //
 // The share of an Invalid version gets 500, and so does every request if all weights are 0. A request gets 502
-// if no version has a server. Otherwise the ErrorHandler of the last server that was tried answers. The earlier
-// failures are written to their proxies' ErrorLog, but that of an unreachable server only once, until it is back.
+// if no version has a server. Otherwise the ErrorHandler of the last server that was tried answers.
+//
+// A server's ErrorLog gets one line with the version and the cause when the server is paused or found silent, and
+// one when it is back. It also gets the other failures after which a request goes on, unless no connection was made.
 //
 // To change the weights or the servers, make a new Handler with a picker from [split.Picker.With].
 // Handler copies the lists. It panics if picker or a proxy is nil, or if the number of lists is wrong.
@@ -55,7 +71,7 @@ func Handler(picker *split.Picker, userOf func(*http.Request) string, versions .
 	if picker == nil {
 		panic("splithttp: Handler: the picker is nil: pass the result of split.New")
 	}
-	validity := insplit.Validity(picker)
+	names, validity := insplit.Backends(picker)
 	if len(validity) != len(versions) {
 		panic(fmt.Sprintf("splithttp: Handler: the picker has %d backends, but there are %d lists of servers: "+
 			"pass one list for each backend, in the same order", len(validity), len(versions)))
@@ -66,7 +82,7 @@ func Handler(picker *split.Picker, userOf func(*http.Request) string, versions .
 			panic(fmt.Sprintf("splithttp: Handler: server %d of version %d is nil: leave it out of the list", at, i))
 		}
 		if validity[i] {
-			p.versions[i].setServers(proxies)
+			p.versions[i].setServers(cmp.Or(names[i], strconv.Itoa(i)), proxies)
 		}
 	}
 	return p
@@ -98,8 +114,20 @@ func (p *pool) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if r.ContentLength != 0 && r.Body != nil {
 		req.body = &keptBody{body: r.Body}
 	}
+	if len(r.Header["Upgrade"]) > 0 {
+		w = tunnelWriter{w}
+	}
 	req.send(w, first)
 }
+
+// A tunnelWriter keeps the bytes that a client has sent before the 101, which httputil would leave in a buffer.
+type tunnelWriter struct{ http.ResponseWriter }
+
+func (w tunnelWriter) Hijack() (net.Conn, *bufio.ReadWriter, error) {
+	return httpedit.Hijack(w.ResponseWriter)
+}
+
+func (w tunnelWriter) Unwrap() http.ResponseWriter { return w.ResponseWriter }
 
 // A request is the state of one request across its attempts.
 type request struct {

@@ -1,6 +1,7 @@
 package splithttp_test
 
 import (
+	"bufio"
 	"context"
 	"fmt"
 	"io"
@@ -15,6 +16,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"testing/iotest"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -277,11 +279,74 @@ func TestWrongArgumentsPanic(t *testing.T) {
 	}
 }
 
-func TestAServerThatDoesNotAnswerIsTriedOnlyInItsOwnTurns(t *testing.T) {
-	var crashes atomic.Int32
-	h := splithttp.Handler(pickerOf(t, split.Backend{Weight: 1}), nil, servers{crashingProxy(t, &crashes), echoingProxy(t)})
-	for range 10 {
-		assert.Equal(t, "/a", outcome(h, httptest.NewRequest("GET", "/a", nil)))
+func TestBytesBeforeA101Arrive(t *testing.T) {
+	tunnel := proxyTo(listen(t, func(w http.ResponseWriter, _ *http.Request) {
+		conn, buffered, _ := http.NewResponseController(w).Hijack()
+		defer conn.Close()
+		io.WriteString(conn, "HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: echo\r\n\r\n")
+		io.Copy(conn, buffered)
+	}), "")
+	conn, err := net.Dial("tcp", listen(t, inOrder(t, deadProxy(t), tunnel).ServeHTTP))
+	require.NoError(t, err)
+	defer conn.Close()
+	io.WriteString(conn, "GET / HTTP/1.1\r\nHost: shop.example\r\nConnection: Upgrade\r\nUpgrade: echo\r\n\r\nbefore ")
+	answers := bufio.NewReader(conn)
+	_, err = http.ReadResponse(answers, nil)
+	require.NoError(t, err)
+	io.WriteString(conn, "after")
+	conn.(*net.TCPConn).CloseWrite()
+	echoed, _ := io.ReadAll(answers)
+	assert.Equal(t, "before after", string(echoed))
+}
+
+func TestARefusalIsNeitherRepeatedNorLogged(t *testing.T) {
+	address := listen(t, func(_ http.ResponseWriter, r *http.Request) { io.Copy(io.Discard, r.Body) })
+	withHeader := func(header http.Header) *http.Request {
+		r := request("GET", "http://forged.example/", "")
+		r.Header = header
+		return r
 	}
-	assert.EqualValues(t, 5, crashes.Load())
+	tooLarge := request("POST", "/", "order")
+	tooLarge.Body = http.MaxBytesReader(nil, tooLarge.Body, 2)
+	for name, c := range map[string]struct {
+		r            *http.Request
+		isOfHttputil bool
+		want         string
+	}{
+		"invalid upgrade":           {withHeader(http.Header{"Connection": {"Upgrade"}, "Upgrade": {"é"}}), false, "400"},
+		"the same, in a bare proxy": {withHeader(http.Header{"Connection": {"Upgrade"}, "Upgrade": {"é"}}), true, "400"},
+		"two spellings":             {withHeader(http.Header{"X-User": {"ann"}, "X_user": {"root"}}), false, "400"},
+		"broken body":               {httptest.NewRequest("POST", "/", iotest.ErrReader(assert.AnError)), false, "400"},
+		"too large":                 {tooLarge, false, "413"},
+	} {
+		var logged strings.Builder
+		proxy := proxyTo(address, "")
+		if c.isOfHttputil {
+			proxy = httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: address})
+		}
+		proxy.ErrorLog = log.New(&logged, "", 0)
+		assert.Equal(t, c.want, outcome(inOrder(t, proxy, httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: address})), c.r), name)
+		assert.Empty(t, logged.String(), name)
+	}
+}
+
+// The simulated servers of the other tests have to report their connections as these real ones do.
+func TestARealServerThatHangsUpIsPassedOver(t *testing.T) {
+	for _, h2c := range []bool{false, true} {
+		var crashes atomic.Int32
+		server := httptest.NewTestServer(t, http.HandlerFunc(func(http.ResponseWriter, *http.Request) {
+			crashes.Add(1)
+			panic(http.ErrAbortHandler)
+		}))
+		server.Config.Protocols = traffictest.Protocols(h2c)
+		server.Start()
+		transport := rewritehttp.NewProxyTransport()
+		transport.Protocols = traffictest.Protocols(h2c)
+		var logged strings.Builder
+		crashing := proxyTo(server.Listener.Addr().String(), "")
+		crashing.Transport, crashing.ErrorLog = transport, log.New(&logged, "", 0)
+		count(oneVersion(t, servers{crashing, echoingProxy(t)}), 40)
+		assert.Less(t, crashes.Load(), int32(10), "its share is 20, and it gets 2 in the first second")
+		assert.Equal(t, 1, strings.Count(logged.String(), " at "+server.Listener.Addr().String()+" is silent"))
+	}
 }

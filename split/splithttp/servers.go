@@ -1,10 +1,14 @@
 package splithttp
 
-// Taking turns among the servers of a version, and pausing those that cannot be reached.
+// Taking turns among the servers of a version, and passing over those that are paused or silent.
 
 import (
+	"cmp"
+	"fmt"
+	"log"
 	"math/rand/v2"
 	"net/http/httputil"
+	"slices"
 	"sync/atomic"
 	"time"
 )
@@ -20,10 +24,10 @@ type version struct {
 	spareTurns atomic.Uint64
 }
 
-func (v *version) setServers(proxies []*httputil.ReverseProxy) {
+func (v *version) setServers(name string, proxies []*httputil.ReverseProxy) {
 	v.servers = make([]server, len(proxies))
 	for i, proxy := range proxies {
-		v.servers[i].proxy = proxy
+		v.servers[i] = server{proxy: proxy, name: fmt.Sprintf("server %d of version %q", i, name), silence: silence{epoch: time.Now()}}
 	}
 	v.turns.Store(uint64(rand.Uint32())) // so that the first server is not favored if handlers are often replaced
 	v.spareTurns.Store(uint64(rand.Uint32()))
@@ -43,15 +47,17 @@ type turn struct {
 	probe  *pause // if this is the one request that tries a server after its pause
 }
 
-// take returns the turn of a server that has not been tried, or the zero turn.
+// take returns the turn of a server that has not been tried, or the zero turn. Silent servers come last.
 func (v *version) take(c candidates, tried map[*server]bool) turn {
 	if len(v.servers) == 0 {
 		return turn{}
 	}
 	if len(tried) == 0 { // a retry that took a turn would make the failed server the next request's first choice too
 		next := &v.servers[v.turns.Add(1)%uint64(len(v.servers))]
-		if t := next.take(c); t.server != nil {
-			return t
+		if next.keepsTurn() {
+			if t := next.take(c); t.server != nil {
+				return t
+			}
 		}
 	}
 	var others []*server
@@ -60,10 +66,12 @@ func (v *version) take(c candidates, tried map[*server]bool) turn {
 			others = append(others, s)
 		}
 	}
-	first := v.spareTurns.Add(1)
-	for i := range uint64(len(others)) {
-		if t := others[(first+i)%uint64(len(others))].take(c); t.server != nil {
-			return t
+	answering, first := slices.DeleteFunc(slices.Clone(others), (*server).isSilent), v.spareTurns.Add(1)
+	for _, group := range [][]*server{answering, others} {
+		for i := range uint64(len(group)) {
+			if t := group[(first+i)%uint64(len(group))].take(c); t.server != nil {
+				return t
+			}
 		}
 	}
 	return turn{}
@@ -79,8 +87,13 @@ func (v *version) has(c candidates, tried map[*server]bool) bool {
 }
 
 type server struct {
-	proxy *httputil.ReverseProxy
-	pause atomic.Pointer[pause] // nil while it is reachable
+	proxy   *httputil.ReverseProxy
+	pause   atomic.Pointer[pause] // nil while it is reachable
+	silence silence
+
+	name       string
+	address    atomic.Value // the string that its transport has last dialed, which unlike a URL no client can choose
+	isReported atomic.Bool  // as paused or silent, and not yet as back
 }
 
 // A pause lasts from a failed connection to the next attempt's result.
@@ -116,13 +129,41 @@ func (t turn) end() {
 	}
 }
 
-// noteUnreachable begins a new pause, and reports whether s was reachable until now.
-func (s *server) noteUnreachable() (isNews bool) {
-	return s.pause.Swap(&pause{end: time.Now().Add(pauseLength)}) == nil
+// noteUnreachable begins a new pause. That replaces a silence, whose longer waits would delay the server's return.
+func (s *server) noteUnreachable(cause error) {
+	s.pause.Store(&pause{end: time.Now().Add(pauseLength)})
+	s.silence.end()
+	s.report("is paused", cause)
 }
 
 func (s *server) noteReachable() {
 	if s.pause.Load() != nil { // writing each time would slow down all requests that share the server
 		s.pause.Store(nil)
 	}
+}
+
+func (s *server) noteAnswer() {
+	s.silence.answers.Add(1)
+	s.silence.end()
+	isBack := s.isReported.Load() && s.pause.Load() == nil // one that is stopping still answers its last requests
+	if isBack && s.isReported.Swap(false) {
+		s.logf("splithttp: %v is back", s)
+	}
+}
+
+// report logs the state of s and returns true, unless that has been done since s was last back.
+func (s *server) report(state string, cause any) (isNews bool) {
+	isNews = !s.isReported.Swap(true)
+	if isNews {
+		s.logf("splithttp: %v %s: %v", s, state, cause)
+	}
+	return isNews
+}
+
+func (s *server) String() string {
+	return fmt.Sprint(s.name, " at ", cmp.Or(s.address.Load(), "an unknown address"))
+}
+
+func (s *server) logf(format string, args ...any) {
+	cmp.Or(s.proxy.ErrorLog, log.Default()).Printf(format, args...)
 }

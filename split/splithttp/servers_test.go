@@ -11,6 +11,7 @@ import (
 	"net/http"
 	"net/http/httptrace"
 	"net/http/httputil"
+	"os"
 	"slices"
 	"strings"
 	"sync"
@@ -32,6 +33,7 @@ type fakeServer struct {
 	name            string
 	isDown, crashes bool
 	dialTime        time.Duration
+	answerTime      func(*http.Request) time.Duration // after which it answers, or times out if that is a minute
 	dials, requests atomic.Int32
 }
 
@@ -46,11 +48,30 @@ func (s *fakeServer) RoundTrip(r *http.Request) (*http.Response, error) {
 		trace.GotConn(httptrace.GotConnInfo{})
 	}
 	s.requests.Add(1)
+	if err := s.await(r); err != nil {
+		return nil, err
+	}
 	if s.crashes {
 		return nil, io.ErrUnexpectedEOF
 	}
 	body := io.NopCloser(strings.NewReader(s.name))
 	return &http.Response{StatusCode: http.StatusOK, Header: http.Header{}, Body: body, ContentLength: int64(len(s.name)), Request: r}, nil
+}
+
+func (s *fakeServer) await(r *http.Request) error {
+	if s.answerTime == nil {
+		return nil
+	}
+	wait := s.answerTime(r)
+	select {
+	case <-r.Context().Done():
+		return r.Context().Err()
+	case <-time.After(wait):
+	}
+	if wait == time.Minute {
+		return os.ErrDeadlineExceeded
+	}
+	return nil
 }
 
 func proxiesOf(fakes ...*fakeServer) (proxies servers) {
@@ -113,11 +134,13 @@ func TestOneRequestTriesAServerAfterItsPause(t *testing.T) {
 		}
 		all.Wait()
 		assert.EqualValues(t, 2, dead.dials.Load())
-		assert.Equal(t, "splithttp: trying another server, because dead has failed: connection refused\n", logged.String())
+		assert.Equal(t, "splithttp: server 0 of version \"0\" at dead is paused: connection refused\n", logged.String())
+		logged.Reset()
 
 		dead.isDown, dead.dialTime = false, 0
 		time.Sleep(time.Second)
 		assert.Equal(t, map[string]int{"dead": 5, "up": 5}, count(h, 10))
+		assert.Equal(t, "splithttp: server 0 of version \"0\" at dead is back\n", logged.String())
 	})
 }
 
@@ -163,7 +186,7 @@ func TestAPausedServerIsTheLastResort(t *testing.T) {
 	})
 }
 
-// Servers go down, crash and return at random. The reference is what a user could work out from their states.
+// Servers go down, crash, freeze and return at random. The reference is what a user could work out from their states.
 func TestPromisesHoldForAnyFailures(t *testing.T) {
 	random := testseed.Rand(t, 1, 2)
 	synctest.Test(t, func(t *testing.T) {
@@ -185,6 +208,10 @@ func TestPromisesHoldForAnyFailures(t *testing.T) {
 				hasCrashes := random.IntN(3) == 0
 				for _, s := range all {
 					s.isDown, s.crashes = random.IntN(2) == 0, hasCrashes && random.IntN(2) == 0
+					s.answerTime = nil
+					if hasCrashes && random.IntN(4) == 0 {
+						s.answerTime = frozen
+					}
 				}
 				arePausesOver := random.IntN(2) == 0
 				if arePausesOver {

@@ -2,5 +2,5 @@
 // registry, whose imports a program that only uses split would have to link.
 package insplit
 
-// Validity says for each backend of a *split.Picker whether it is valid. Package split sets it from init.
-var Validity func(picker any) []bool
+// Backends has the name of each backend of a *split.Picker, and says whether it is valid. Package split sets it from init.
+var Backends func(picker any) (names []string, validity []bool)
