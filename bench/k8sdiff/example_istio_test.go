@@ -81,7 +81,7 @@ func discovered(mesh *meshconfig.MeshConfig, namespaces map[string]map[string]st
 // entryOf converts a ServiceEntry.
 func entryOf(se *serviceEntry) (visibility.Entry, error) {
 	entry := visibility.Entry{
-		Ref:      visibility.Ref{Kind: visibility.ServiceEntry, Namespace: se.Namespace, Name: se.Name},
+		Kind: visibility.ServiceEntry, Namespace: se.Namespace, Name: se.Name,
 		Hosts:    se.Spec.Hosts,
 		ExportTo: se.Spec.ExportTo,
 		Created:  se.CreationTimestamp.Unix(),
@@ -132,9 +132,9 @@ func Example_fromIstioTypes() {
 		"shop": {"mesh": "on", "istio.io/use-waypoint": "egress"}, "billing": {"mesh": "on"}, "lab": {"mesh": "on"},
 	}
 	rates := &serviceEntry{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "rates"},
-		Spec:       networking.ServiceEntry{Hosts: []string{"rates.example"}, Resolution: networking.ServiceEntry_DNS},
-		Status:     networking.ServiceEntryStatus{Addresses: []*networking.ServiceEntryAddress{{Host: "rates.example", Value: "240.240.0.7"}}},
+		Namespace: "shop", Name: "rates",
+		Spec:   networking.ServiceEntry{Hosts: []string{"rates.example"}, Resolution: networking.ServiceEntry_DNS},
+		Status: networking.ServiceEntryStatus{Addresses: []*networking.ServiceEntryAddress{{Host: "rates.example", Value: "240.240.0.7"}}},
 	}
 
 	resolver, err := resolverOf(mesh)

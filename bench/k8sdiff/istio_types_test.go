@@ -62,7 +62,7 @@ func TestDiscoveredEntries(t *testing.T) {
 	namespaces := map[string]map[string]string{"shop": {"mesh": "a"}, "lab": {"mesh": "b"}}
 	var entries []visibility.Entry
 	for _, namespace := range []string{"shop", "lab", "bare"} {
-		entries = append(entries, visibility.Entry{Ref: visibility.Ref{Namespace: namespace}})
+		entries = append(entries, visibility.Entry{Namespace: namespace})
 	}
 	for _, tt := range []struct {
 		selectors, want string
@@ -114,7 +114,7 @@ func TestEntryOfPrefersTheAddressesOfTheSpec(t *testing.T) {
 
 func TestEntryWithoutATimestampIsTheNewest(t *testing.T) {
 	planned, _ := entryOf(new(serviceEntry))
-	applied, _ := entryOf(&serviceEntry{ObjectMeta: metav1.ObjectMeta{CreationTimestamp: metav1.Unix(2e9, 0)}})
+	applied, _ := entryOf(&serviceEntry{CreationTimestamp: metav1.Unix(2e9, 0)})
 	if planned.Created <= applied.Created {
 		t.Errorf("%d is not after %d", planned.Created, applied.Created)
 	}
@@ -133,7 +133,7 @@ func TestWaypointOf(t *testing.T) {
 		{map[string]string{name: "own"}, shared, "shop/own"},
 		{map[string]string{name: "none"}, shared, ""},
 	} {
-		got, ok := waypointOf(&serviceEntry{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Labels: tt.entry}}, tt.namespace)
+		got, ok := waypointOf(&serviceEntry{Namespace: "shop", Labels: tt.entry}, tt.namespace)
 		if ok != (tt.want != "") || ok && got.String() != tt.want {
 			t.Errorf("%v in %v: got %v, %t", tt.entry, tt.namespace, got, ok)
 		}

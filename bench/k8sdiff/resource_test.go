@@ -9,7 +9,6 @@ import (
 
 	"github.com/mitchellh/hashstructure/v2"
 	"github.com/stretchr/testify/require"
-	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	"k8s.io/apiextensions-apiserver/pkg/apiserver/schema"
 	"k8s.io/apiextensions-apiserver/pkg/apiserver/schema/pruning"
 	"k8s.io/apimachinery/pkg/api/equality"
@@ -17,6 +16,7 @@ import (
 
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
+	apiextensionsv1 "k8s.io/apiextensions-api/pkg/apis/apiextensions/v1"
 )
 
 const canarySpec = `{"when": {"headers": [{"name": "X-Canary", "value": "always"}]}, "rules": [{"action": {"trimPathPrefix": "/api"}}]}`
@@ -34,7 +34,7 @@ func TestSchemaHasToPreserveUnknownFields(t *testing.T) {
 	for preserves, keys := range map[bool]int{false: 0, true: 1} {
 		var spec map[string]any
 		require.NoError(t, kubejson.Unmarshal([]byte(canarySpec), &spec))
-		when := schema.Structural{Generic: schema.Generic{Type: "object"}, Extensions: schema.Extensions{XPreserveUnknownFields: preserves}}
+		when := schema.Structural{Type: "object", XPreserveUnknownFields: preserves}
 		pruning.Prune(spec, &schema.Structural{Properties: map[string]schema.Structural{"when": when}}, false)
 		require.Len(t, spec["when"], keys)
 	}

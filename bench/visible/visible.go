@@ -60,7 +60,7 @@ func newWorld(name string, namespaces, entries, hot int) *World {
 			host = "*." + host
 		}
 		w.Entries = append(w.Entries, visibility.Entry{
-			Ref:     visibility.Ref{Namespace: namespace(i % namespaces), Name: fmt.Sprint("entry-", i)},
+			Namespace: namespace(i % namespaces), Name: fmt.Sprint("entry-", i),
 			Hosts:   []string{host},
 			Created: int64(random.IntN(1_000_000)),
 		})

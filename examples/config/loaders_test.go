@@ -79,7 +79,7 @@ func recipes(t *testing.T) map[string]func(document string) (settings, error) {
 func isHidden(t *testing.T, config settings) bool {
 	resolver, err := visibility.Compile(&config.Mesh)
 	require.NoError(t, err)
-	db := visibility.Entry{Ref: visibility.Ref{Namespace: "team-a", Name: "db"}, Hosts: []string{"db.example"}}
+	db := visibility.Entry{Namespace: "team-a", Name: "db", Hosts: []string{"db.example"}}
 	index, err := visibility.NewIndex(resolver, nil, []visibility.Entry{db}, &visibility.IndexOptions{DataPlane: visibility.Ambient})
 	require.NoError(t, err)
 	_, found := index.LookupHost("db.example", "team-b")

@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"fmt"
+	"strings"
 
 	"golang.org/x/sync/errgroup"
 	corev1 "k8s.io/api/core/v1"
@@ -37,11 +38,12 @@ func (b *bench) setUp(ctx context.Context, external *testcluster.Backend) (err e
 	if err := b.cluster.AssignLoadBalancers(ctx, func(*corev1.Service) string { return loadBalancer }); err != nil {
 		return err
 	}
-	manifests := fmt.Sprintf(externalService, external.Port)
+	var manifests strings.Builder
+	fmt.Fprintf(&manifests, externalService, external.Port)
 	for i := range namespaces {
-		manifests += fmt.Sprintf("---\n{apiVersion: v1, kind: Namespace, metadata: {name: team-%d}}\n", i)
+		fmt.Fprintf(&manifests, "---\n{apiVersion: v1, kind: Namespace, metadata: {name: team-%d}}\n", i)
 	}
-	if err := b.cluster.Apply(ctx, "default", manifests); err != nil {
+	if err := b.cluster.Apply(ctx, "default", manifests.String()); err != nil {
 		return err
 	}
 	if err := b.cluster.SetService(ctx, "default", "rolling"); err != nil {
@@ -75,7 +77,7 @@ func (b *bench) grow(ctx context.Context, size int) error {
 func (b *bench) createApplication(ctx context.Context, i int) error {
 	namespace, name := fmt.Sprint("team-", i%namespaces), fmt.Sprint("app-", i)
 	_, err := b.cluster.Client.CoreV1().Services(namespace).Create(ctx, &corev1.Service{
-		ObjectMeta: metav1.ObjectMeta{Name: name},
+		Name: name,
 		// Allocating cluster IPs is slow, and neither proxy uses them.
 		Spec: corev1.ServiceSpec{ClusterIP: corev1.ClusterIPNone, Ports: []corev1.ServicePort{{Name: "http", Port: 80}}},
 	}, metav1.CreateOptions{})
@@ -84,7 +86,7 @@ func (b *bench) createApplication(ctx context.Context, i int) error {
 	}
 	ready := discoveryv1.EndpointConditions{Ready: new(true), Serving: new(true)}
 	_, err = b.cluster.Client.DiscoveryV1().EndpointSlices(namespace).Create(ctx, &discoveryv1.EndpointSlice{
-		ObjectMeta:  metav1.ObjectMeta{Name: name, Labels: map[string]string{discoveryv1.LabelServiceName: name}},
+		Name: name, Labels: map[string]string{discoveryv1.LabelServiceName: name},
 		AddressType: discoveryv1.AddressTypeIPv4,
 		Ports:       []discoveryv1.EndpointPort{{Name: new("http"), Port: new(int32(80))}},
 		Endpoints: []discoveryv1.Endpoint{
@@ -110,15 +112,15 @@ func (b *bench) createApplication(ctx context.Context, i int) error {
 // newIngress returns an Ingress from the host name.example to the Service name.
 func newIngress(namespace, name, path string) *networkingv1.Ingress {
 	service := &networkingv1.IngressServiceBackend{Name: name, Port: networkingv1.ServiceBackendPort{Name: "http"}}
-	rule := networkingv1.IngressRule{Host: name + ".example"}
-	rule.HTTP = &networkingv1.HTTPIngressRuleValue{Paths: []networkingv1.HTTPIngressPath{
+	paths := []networkingv1.HTTPIngressPath{
 		{Path: path, PathType: new(networkingv1.PathTypePrefix), Backend: networkingv1.IngressBackend{Service: service}},
-	}}
+	}
+	rule := networkingv1.IngressRule{Host: name + ".example", HTTP: &networkingv1.HTTPIngressRuleValue{Paths: paths}}
 	// An IngressClass would name one controller, but all can follow the annotation.
 	annotations := map[string]string{"kubernetes.io/ingress.class": class}
 	return &networkingv1.Ingress{
-		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name, Annotations: annotations},
-		Spec:       networkingv1.IngressSpec{Rules: []networkingv1.IngressRule{rule}},
+		Namespace: namespace, Name: name, Annotations: annotations,
+		Spec: networkingv1.IngressSpec{Rules: []networkingv1.IngressRule{rule}},
 	}
 }
 

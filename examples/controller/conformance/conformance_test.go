@@ -50,19 +50,17 @@ func TestConformance(t *testing.T) {
 
 	// conformance.DefaultOptions would read the user's kubeconfig.
 	s, err := suite.NewConformanceTestSuite(suite.ConformanceOptions{
-		ConfigurableOptions: suite.ConfigurableOptions{
-			GatewayClassName:     "readdress",
-			SupportedFeatures:    supported.UnsortedList(),
-			TimeoutConfig:        config.DefaultTimeoutConfig(),
-			CleanupTestResources: true,
-		},
-		Client:          admin,
-		ClientOptions:   options,
-		Clientset:       cluster.Client,
-		RestConfig:      network.logs.config(cluster.Config),
-		ManifestFS:      []fs.FS{conformance.Manifests},
-		RoundTripper:    network,
-		WebSocketDialer: network,
+		GatewayClassName:     "readdress",
+		SupportedFeatures:    supported.UnsortedList(),
+		TimeoutConfig:        config.DefaultTimeoutConfig(),
+		CleanupTestResources: true,
+		Client:               admin,
+		ClientOptions:        options,
+		Clientset:            cluster.Client,
+		RestConfig:           network.logs.config(cluster.Config),
+		ManifestFS:           []fs.FS{conformance.Manifests},
+		RoundTripper:         network,
+		WebSocketDialer:      network,
 		Hook: func(t *testing.T, test suite.ConformanceTest, _ *suite.ConformanceTestSuite) {
 			assert.Equal(t, supported.HasAll(test.Features...), !t.Skipped(), "README.md is wrong about whether this test runs")
 		},

@@ -50,7 +50,7 @@ func (ns *namespace) launch(values string, args ...any) *replica {
 	d, err := cluster.Client.AppsV1().Deployments(ns.name).Get(t.Context(), ns.name, metav1.GetOptions{})
 	require.NoError(t, err)
 
-	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: ns.name}, Spec: d.Spec.Template.Spec}
+	pod := &corev1.Pod{Name: ns.name, Spec: d.Spec.Template.Spec}
 	_, err = cluster.Client.CoreV1().Pods(own).Create(t.Context(), pod, metav1.CreateOptions{DryRun: []string{metav1.DryRunAll}})
 	require.NoError(t, err, "the pod must meet the restricted security standard")
 

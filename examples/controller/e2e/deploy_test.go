@@ -61,7 +61,7 @@ func checkArgs(t *testing.T, d *appsv1.Deployment) controller.Config {
 
 func TestPod(t *testing.T) {
 	newNamespace(t)
-	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: own}, Spec: deployment(t).Spec.Template.Spec}
+	pod := &corev1.Pod{Name: own, Spec: deployment(t).Spec.Template.Spec}
 	container, r := &pod.Spec.Containers[0], start(t)
 	for _, probe := range []*corev1.Probe{container.ReadinessProbe, container.LivenessProbe} {
 		assert.Equal(t, "admin", probe.HTTPGet.Port.String())

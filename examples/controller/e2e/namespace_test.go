@@ -122,7 +122,7 @@ func (ns *namespace) secret(name string, kind corev1.SecretType, data values) (r
 func configure(t *testing.T, data values) {
 	t.Helper()
 	set := func(data values) {
-		m := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: own}, Data: data}
+		m := &corev1.ConfigMap{Name: own, Data: data}
 		_, err := cluster.Client.CoreV1().ConfigMaps(own).Update(context.Background(), m, metav1.UpdateOptions{})
 		require.NoError(t, err)
 	}

@@ -20,7 +20,7 @@ func TestSecretsAreFetchedOnDemand(t *testing.T) {
 		return r.object(secrets, k.name, members), failure
 	}
 	announce := func(name, version string) {
-		o := newStub(secrets, &metav1.PartialObjectMetadata{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: name, ResourceVersion: version}})
+		o := newStub(secrets, &metav1.PartialObjectMetadata{Namespace: "shop", Name: name, ResourceVersion: version})
 		r.set(o.key, o)
 	}
 	announce("unrelated", "1")

@@ -117,7 +117,7 @@ func (c *controller) writeEvent(ctx context.Context, f finding) error {
 	}
 	hash, now := sha256.Sum256([]byte(f.String())), metav1.Now()
 	event := &corev1.Event{
-		ObjectMeta: metav1.ObjectMeta{Name: fmt.Sprintf("%s.%x", f.uid, hash[:8])},
+		Name: fmt.Sprintf("%s.%x", f.uid, hash[:8]),
 		InvolvedObject: corev1.ObjectReference{
 			APIVersion: k.kind.resource().GroupVersion().String(), Kind: k.kind.name, Namespace: k.namespace, Name: k.name, UID: types.UID(f.uid),
 		},

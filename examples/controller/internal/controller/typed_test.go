@@ -7,7 +7,6 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	networkingv1 "k8s.io/api/networking/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/readdress/readdress/route/ingress"
 )
@@ -20,11 +19,11 @@ func TestATypedIngressConvertsByWayOfJSON(t *testing.T) {
 		{Path: "/shop", PathType: new(networkingv1.PathTypePrefix), Backend: networkingv1.IngressBackend{Service: service}},
 	}}
 	data, err := json.Marshal(networkingv1.Ingress{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "web", Annotations: annotations},
+		Namespace: "shop", Name: "web", Annotations: annotations,
 		Spec: networkingv1.IngressSpec{
 			IngressClassName: new("nginx"),
 			TLS:              []networkingv1.IngressTLS{{Hosts: []string{"shop.example"}}},
-			Rules:            []networkingv1.IngressRule{{Host: "shop.example", IngressRuleValue: networkingv1.IngressRuleValue{HTTP: paths}}},
+			Rules:            []networkingv1.IngressRule{{Host: "shop.example", HTTP: paths}},
 		},
 	})
 	require.NoError(t, err)

@@ -9,6 +9,7 @@ import (
 	"net/http/httptest"
 	"net/netip"
 	"strconv"
+	"strings"
 
 	discoveryv1 "k8s.io/api/discovery/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -92,14 +93,15 @@ endpoints: [{addresses: [%q], conditions: {ready: %t}}]
 // the backends. Each has its own EndpointSlice, as pods do when they give a named
 // target port different numbers. New backends are added before old ones go.
 func (c *Cluster) SetService(ctx context.Context, namespace, name string, backends ...*Backend) error {
-	manifests := fmt.Sprintf(serviceTemplate, name)
+	var manifests strings.Builder
+	fmt.Fprintf(&manifests, serviceTemplate, name)
 	stale := metav1.ListOptions{LabelSelector: discoveryv1.LabelServiceName + "=" + name, FieldSelector: "metadata.namespace=" + namespace}
 	for _, b := range backends {
 		slice := fmt.Sprintf("%s-%d", name, b.Port)
-		manifests += fmt.Sprintf(sliceTemplate, slice, name, b.Port, b.IP, !b.NotReady)
+		fmt.Fprintf(&manifests, sliceTemplate, slice, name, b.Port, b.IP, !b.NotReady)
 		stale.FieldSelector += ",metadata.name!=" + slice
 	}
-	if err := c.Apply(ctx, namespace, manifests); err != nil {
+	if err := c.Apply(ctx, namespace, manifests.String()); err != nil {
 		return err
 	}
 	return c.Client.DiscoveryV1().EndpointSlices(namespace).DeleteCollection(ctx, metav1.DeleteOptions{}, stale)
