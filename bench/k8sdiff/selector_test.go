@@ -12,9 +12,9 @@ import (
 
 	meshconfig "istio.io/api/mesh/v1alpha1"
 	"istio.io/istio/pkg/config/mesh/labelselector"
+	"k8s.io/apimachinery/pkg/api/validate/content"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
-	"k8s.io/apimachinery/pkg/util/validation"
 
 	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/visibility"
@@ -166,11 +166,11 @@ func TestLabelSyntax(t *testing.T) {
 		_, keyErr := visibility.CompileSelector(&visibility.LabelSelector{
 			MatchExpressions: []visibility.Requirement{{Key: key, Operator: visibility.Exists}},
 		})
-		if faults := validation.IsQualifiedName(key); (keyErr == nil) != (len(faults) == 0) {
+		if faults := content.IsLabelKey(key); (keyErr == nil) != (len(faults) == 0) {
 			t.Fatalf("key %q: here %v, Kubernetes %q", key, keyErr, faults)
 		}
 		_, valueErr := visibility.CompileSelector(&visibility.LabelSelector{MatchLabels: map[string]string{"k": value}})
-		if faults := validation.IsValidLabelValue(value); (valueErr == nil) != (len(faults) == 0) {
+		if faults := content.IsLabelValue(value); (valueErr == nil) != (len(faults) == 0) {
 			t.Fatalf("value %q: here %v, Kubernetes %q", value, valueErr, faults)
 		}
 		if keyErr == nil {

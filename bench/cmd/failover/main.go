@@ -1,6 +1,6 @@
 //go:build linux
 
-// Command failover kills one of three servers under load, behind examples/proxy and behind nginx, and
+// Command failover kills a server under load, and then freezes one, behind examples/proxy and behind nginx. It
 // prints what the clients have seen as Markdown. Run it in the bench folder:
 //
 //	go run ./cmd/failover > cmd/results/failover.txt
@@ -26,7 +26,8 @@ func main() {
 	}
 }
 
-// run kills a server in the middle of each round, after half. root is the top of the repository.
+// run kills a server in the middle of each round, after half. A frozen server is tried for five times as long.
+// root is the top of the repository.
 func run(ctx context.Context, w io.Writer, root string, rounds int, half time.Duration) error {
 	folder, err := os.MkdirTemp("", "failover")
 	if err != nil {
@@ -53,7 +54,9 @@ func run(ctx context.Context, w io.Writer, root string, rounds int, half time.Du
 	for _, p := range proxies {
 		var sum tally
 		for range rounds {
-			err := p.round(ctx, folder, half, &sum)
+			err := p.with(ctx, folder, p.canary, 3, func(bed testbed) {
+				sum.load(bed.front, bed.servers[2], half, func() { kill(bed.first) })
+			})
 			if err != nil {
 				return fmt.Errorf("%s: %w", p.name, err)
 			}
@@ -61,5 +64,5 @@ func run(ctx context.Context, w io.Writer, root string, rounds int, half time.Du
 		fmt.Fprintf(w, "| %s | %d | %d | %d | %d | %.1f ms |\n",
 			p.name, sum.requests, sum.failedGETs, sum.failedPOSTs, sum.movedUsers, sum.lastFailure.Seconds()*1000)
 	}
-	return nil
+	return reportFrozen(ctx, w, folder, rounds, 5*half)
 }

@@ -27,4 +27,11 @@ func TestLiveOnlyRequestsInFlightFail(t *testing.T) {
 	if err != nil || requests <= 2*clients || failedGETs > clients || failedPOSTs > 2*clients || movedUsers > 0 {
 		t.Errorf("too many requests have failed, or users have moved (%v):\n%s", err, &report)
 	}
+
+	var stalled int
+	_, row, _ = strings.CutLast(report.String(), "| examples/proxy |")
+	_, err = fmt.Sscanf(row, " %d | %d |", &requests, &stalled)
+	if err != nil || stalled == 0 || stalled >= requests/5 {
+		t.Errorf("the frozen server has got nothing, or its whole share (%v):\n%s", err, &report)
+	}
 }

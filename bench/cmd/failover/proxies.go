@@ -5,6 +5,7 @@ package main
 // Starting the servers and a proxy for one round.
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net"
@@ -15,22 +16,15 @@ import (
 	"time"
 )
 
-// A proxy has a configuration with verbs for the two stable servers, the canary and its own address.
+// A proxy has two configurations. Their verbs stand for the addresses of the servers, and then for its own.
 type proxy struct {
-	name, config string
-	command      func(folder, file, address string) []string
+	name    string
+	canary  string // two stable servers and a canary
+	plain   string // five equal servers
+	command func(folder, file, address string) []string
 }
 
-var proxies = []proxy{
-	{"examples/proxy", `
-- user: {cookie: session}
-  backends:
-  - {name: stable, weight: 90, servers: [%[1]s, %[2]s]}
-  - {name: canary, weight: 10, servers: [%[3]s]}
-`, func(folder, file, address string) []string {
-		return []string{filepath.Join(folder, "proxy"), "-routes", file, "-listen", address}
-	}},
-	{"nginx", `
+const nginxHead = `
 daemon off;
 master_process off;
 pid nginx.pid;
@@ -39,12 +33,36 @@ http {
     access_log off;
     client_body_temp_path .; proxy_temp_path .; fastcgi_temp_path .; uwsgi_temp_path .; scgi_temp_path .;
     keepalive_requests 100000000;
+    proxy_http_version 1.1;
+    proxy_set_header Connection "";
+    proxy_read_timeout 2s;`
+
+var proxies = []proxy{
+	{"examples/proxy", `
+- user: {cookie: session}
+  backends:
+  - {name: stable, weight: 90, servers: [%[1]s, %[2]s]}
+  - {name: canary, weight: 10, servers: [%[3]s]}
+`, `
+- backends:
+  - {name: web, weight: 1, servers: [%[1]s, %[2]s, %[3]s, %[4]s, %[5]s]}
+`, func(folder, file, address string) []string {
+		return []string{filepath.Join(folder, "proxy"), "-routes", file, "-listen", address, "-timeout", "2s"}
+	}},
+	{"nginx", nginxHead + `
     upstream stable { server %[1]s; server %[2]s; keepalive 64; }
     upstream canary { server %[3]s; keepalive 64; }
     split_clients $cookie_session $version { 90%% stable; * canary; }
     server {
         listen %[4]s;
-        location / { proxy_pass http://$version; proxy_http_version 1.1; proxy_set_header Connection ""; }
+        location / { proxy_pass http://$version; }
+    }
+}
+`, nginxHead + `
+    upstream web { server %[1]s; server %[2]s; server %[3]s; server %[4]s; server %[5]s; keepalive 64; }
+    server {
+        listen %[6]s;
+        location / { proxy_pass http://web; }
     }
 }
 `, func(folder, file, _ string) []string {
@@ -52,30 +70,41 @@ http {
 	}},
 }
 
-func (p proxy) round(ctx context.Context, folder string, half time.Duration, sum *tally) error {
-	addresses, err := freeAddresses(4)
+// A testbed is the servers of one round, and a proxy in front of them.
+type testbed struct {
+	servers []string
+	front   string
+	first   *exec.Cmd // the process of the first server
+}
+
+// with starts a testbed with one of the configurations of p, and ends it when use returns.
+func (p proxy) with(ctx context.Context, folder, config string, servers int, use func(testbed)) error {
+	addresses, err := freeAddresses(servers + 1)
 	if err != nil {
 		return err
 	}
-	canary, front, file := addresses[2], addresses[3], filepath.Join(folder, "config")
-	err = os.WriteFile(file, fmt.Appendf(nil, p.config, addresses[0], addresses[1], canary, front), 0o600)
+	var verbs []any
+	for _, address := range addresses {
+		verbs = append(verbs, address)
+	}
+	bed, file := testbed{servers: addresses[:servers], front: addresses[servers]}, filepath.Join(folder, "config")
+	err = os.WriteFile(file, fmt.Appendf(nil, config, verbs...), 0o600)
 	if err != nil {
 		return err
 	}
-	var kills []func()
 	for _, address := range addresses {
 		command := []string{filepath.Join(folder, "backend"), address}
-		if address == front {
-			command = p.command(folder, file, front)
+		if address == bed.front {
+			command = p.command(folder, file, address)
 		}
-		kill, err := start(ctx, address, command)
+		cmd, err := start(ctx, address, command)
 		if err != nil {
 			return err
 		}
-		defer kill()
-		kills = append(kills, kill)
+		defer kill(cmd)
+		bed.first = cmp.Or(bed.first, cmd)
 	}
-	sum.load(front, canary, half, kills[0])
+	use(bed)
 	return nil
 }
 
@@ -91,24 +120,26 @@ func freeAddresses(n int) (addresses []string, err error) {
 	return addresses, nil
 }
 
-// start runs a command until it listens on address. kill returns when its process has ended.
-func start(ctx context.Context, address string, command []string) (kill func(), err error) {
+// start runs a command until it listens on address.
+func start(ctx context.Context, address string, command []string) (*exec.Cmd, error) {
 	cmd := exec.CommandContext(ctx, command[0], command[1:]...)
 	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
-	err = cmd.Start()
+	err := cmd.Start()
 	if err != nil {
 		return nil, err
-	}
-	kill = func() {
-		cmd.Process.Kill()
-		cmd.Wait()
 	}
 	for deadline := time.Now().Add(time.Minute); time.Now().Before(deadline); time.Sleep(10 * time.Millisecond) {
 		conn, err := net.Dial("tcp", address)
 		if err == nil {
-			return kill, conn.Close()
+			return cmd, conn.Close()
 		}
 	}
-	kill()
+	kill(cmd)
 	return nil, fmt.Errorf("%q does not listen on %s", command, address)
+}
+
+// kill returns when the process has ended.
+func kill(cmd *exec.Cmd) {
+	cmd.Process.Kill()
+	cmd.Wait()
 }
