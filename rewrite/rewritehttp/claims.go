@@ -68,7 +68,9 @@ func hasRivalSpellings(header http.Header) bool {
 		return false
 	}
 	for name, values := range header {
-		if rival, ok := unusual[string(token.Fold(nil, name))]; ok && !slices.Equal(rival, values) {
+		rival, ok := unusual[string(token.Fold(nil, name))]
+		isSent := name != "User-Agent" || header.Get(name) != "" // httputil adds an empty one, which a transport omits
+		if ok && isSent && !slices.Equal(rival, values) {
 			return true
 		}
 	}

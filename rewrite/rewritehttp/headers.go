@@ -54,9 +54,9 @@ import (
 //
 // Any other response waits for the end of an upload with a declared length, because nginx stops sending when a
 // response begins. That wait ends after five seconds, or when the client pauses for 500 ms or the backend for 100 ms.
-// The response is then streamed beside the upload, with "Connection: close". If it is the backend that has paused,
-// and the client has asked to close its connection as nginx does, the response is first held like a refusal.
-// Set "Connection: close" before the call to stream every response at once.
+// If it is the backend that has paused, and the client has asked to close its connection as nginx does, the response is
+// held like a refusal, until a piece of it arrives after the upload's end or after those five seconds. A response that
+// overtakes its upload is streamed with "Connection: close". Set that header before the call to stream every one at once.
 //
 // [NewProxy] has this function already. A proxy that you build by hand needs it even inside a mount, for uploads
 // and for a cookie that a backend sets as it upgrades a connection, since that header passes no writer. It has to call

@@ -45,7 +45,8 @@ func isFailure(err error) bool { return err != nil && err != io.EOF }
 // the backend would get the blame. It spares the failures that have a status of their own, and those of the proxy.
 func blameClient(requestCtx context.Context, failure error) error {
 	_, isTooLarge := errors.AsType[*http.MaxBytesError](failure)
-	if isTooLarge || httpcopy.IsTimeout(failure) || requestCtx.Err() != nil || errors.Is(failure, http.ErrBodyReadAfterClose) {
+	isClosed := errors.Is(failure, http.ErrBodyReadAfterClose) || failure.Error() == "body closed by handler" // HTTP/2 exports none
+	if isTooLarge || isClosed || httpcopy.IsTimeout(failure) || requestCtx.Err() != nil {
 		return failure
 	}
 	return fmt.Errorf("rewritehttp: the request's body is broken: %w: %w", failure, rewrite.ErrRefused)
@@ -62,7 +63,6 @@ type http2Body struct {
 
 	// claim and Close can run at once. Each sets its flag before it reads the other, so one of them sees both.
 	isClaimed, isClosed atomic.Bool
-	wasRead             bool
 }
 
 // claim notes that no other backend will get the body, and carries out a Close that has been put off.
@@ -73,15 +73,12 @@ func (b *http2Body) claim() {
 	}
 }
 
-// Read does not blame the client for a failure of the first read, because the proxy of another backend may have
-// closed the body, and HTTP/2 has no exported error for that.
 func (b *http2Body) Read(p []byte) (int, error) {
 	b.claim()
 	n, err := b.body.Read(p)
-	if isFailure(err) && b.isClientBody && b.wasRead && !b.isClosed.Load() {
+	if isFailure(err) && b.isClientBody && !b.isClosed.Load() {
 		err = blameClient(b.requestCtx, err)
 	}
-	b.wasRead = true
 	return n, err
 }
 

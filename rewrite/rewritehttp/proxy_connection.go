@@ -3,8 +3,10 @@ package rewritehttp
 // Keeping a client from changing, or from sharing, what belongs to a connection.
 
 import (
+	"context"
 	"fmt"
 	"net/http"
+	"net/http/httputil"
 	"slices"
 	"strings"
 
@@ -35,9 +37,17 @@ func checkConnection(header http.Header) error {
 	return nil
 }
 
-// secureConnection keeps out from opening a tunnel past all rules, and from leaving a connection
+// closingKey marks the context of NTLM's first message if its client is about to close its connection, as nginx does.
+// The last message then comes on another, and can find the backend's connection only if that is not reserved.
+type closingKey struct{}
+
+// secureConnection keeps pr.Out from opening a tunnel past all rules, and from leaving a connection
 // to the backend in a state that the next client must not find.
-func secureConnection(out *http.Request) {
+func secureConnection(pr *httputil.ProxyRequest) {
+	out := pr.Out
+	if pr.In.Close && httpcopy.LoginOf(out.Header) == httpcopy.BeginsLogin {
+		*out = *out.WithContext(context.WithValue(out.Context(), closingKey{}, true))
+	}
 	withdrawH2C(out.Header)
 	header, closes := httpcopy.CloseAfterOffer(out.Header, out.ContentLength != 0)
 	if !closes && httpcopy.LoginOf(header) == httpcopy.MayLogIn {

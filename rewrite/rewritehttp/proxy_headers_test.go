@@ -125,7 +125,7 @@ func TestASecondSpellingCannotOverrideAHeader(t *testing.T) {
 	proxy := rewritehttp.NewProxy(backendOf(t, func(w http.ResponseWriter, r *http.Request) { fmt.Fprint(w, r.Header["X_user"]) }))
 	for want, headers := range map[string][]http.Header{
 		"[ann]": {
-			{"X_user": {"ann"}},
+			{"X_user": {"ann"}, "User_agent": {"app"}},
 			{"X_user": {"ann"}, "X-User": {"ann"}, "X.user": {"ann"}},
 			{"X_user": {"ann"}, "X-Users": {"bob"}, "Xuser": {"bob"}},
 		},

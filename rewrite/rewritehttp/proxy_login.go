@@ -14,23 +14,23 @@ import (
 
 const maxWaitForLogin = 10 * time.Second
 
-// logins has the *ProxyTransport of each unfinished login. Anybody can begin one, so a client gets no more of them
-// than it has connections.
+// logins has the *ProxyTransport of each unfinished login. Anybody can begin one, so each connection gets only one.
 var logins sync.Map
 
 // A loginKey identifies the connection of a client, for one transport.
 type loginKey struct {
 	transport *http.Transport
-	remote    string
-	local     any // a pointer that the server has for this connection alone, since a middleware may replace RemoteAddr
+	client    any
 }
 
 func (t *ProxyTransport) forwardLogin(r *http.Request, login httpcopy.Login) (*http.Response, error) {
-	key := loginKey{transport: t.Transport, remote: r.RemoteAddr}
-	if local := r.Context().Value(http.LocalAddrContextKey); reflect.ValueOf(local).Kind() == reflect.Pointer {
-		key.local = local
+	// A server has this pointer for one connection alone, whereas a middleware may let the client choose RemoteAddr.
+	key := loginKey{t.Transport, r.Context().Value(http.LocalAddrContextKey)}
+	if reflect.ValueOf(key.client).Kind() != reflect.Pointer {
+		key.client = r.RemoteAddr
 	}
-	if login == httpcopy.BeginsLogin {
+	canReserve := r.Context().Value(closingKey{}) == nil && (t.Protocols == nil || t.Protocols.HTTP1())
+	if login == httpcopy.BeginsLogin && canReserve {
 		return t.beginLogin(r, key)
 	}
 	reserved, ok := logins.LoadAndDelete(key)

@@ -23,6 +23,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/readdress/readdress/internal/test/traffictest"
 	"github.com/readdress/readdress/rewrite/rewritehttp"
 )
 
@@ -53,15 +54,39 @@ func (c *ntlmConnection) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	io.WriteString(w, c.user)
 }
 
-func TestLoginsThatOverlapSucceedAndAreNotShared(t *testing.T) {
+// ntlmBackend returns a server that has not been started.
+func ntlmBackend(t *testing.T) *httptest.Server {
 	type key struct{}
-	for _, isHTTPS := range []bool{false, true} {
-		backend := httptest.NewTestServer(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-			r.Context().Value(key{}).(*ntlmConnection).ServeHTTP(w, r)
-		}))
-		backend.Config.ConnContext = func(ctx context.Context, _ net.Conn) context.Context {
-			return context.WithValue(ctx, key{}, new(ntlmConnection))
+	backend := httptest.NewTestServer(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		r.Context().Value(key{}).(*ntlmConnection).ServeHTTP(w, r)
+	}))
+	backend.Config.ConnContext = func(ctx context.Context, _ net.Conn) context.Context {
+		return context.WithValue(ctx, key{}, new(ntlmConnection))
+	}
+	return backend
+}
+
+func TestALoginThatCannotReserveAConnectionUsesTheSharedOnes(t *testing.T) {
+	for _, h2c := range []bool{false, true} {
+		backend, transport := ntlmBackend(t), rewritehttp.NewProxyTransport()
+		backend.Config.Protocols, transport.Protocols = traffictest.Protocols(h2c), traffictest.Protocols(h2c)
+		backend.Start()
+		proxy := rewritehttp.NewProxy(&url.URL{Scheme: "http", Host: backend.Listener.Addr().String()})
+		proxy.Transport = transport
+		for i, step := range []struct {
+			kind byte
+			want string
+		}{{1, "401"}, {3, "ann"}} {
+			r := requestWith(http.Header{"Authorization": {ntlmMessage(step.kind, "ann")}}, "")
+			r.RemoteAddr, r.Close = fmt.Sprint("192.0.2.1:", i), !h2c // as from nginx
+			assert.Equal(t, step.want, outcome(proxy, r), h2c)
 		}
+	}
+}
+
+func TestLoginsThatOverlapSucceedAndAreNotShared(t *testing.T) {
+	for _, isHTTPS := range []bool{false, true} {
+		backend := ntlmBackend(t)
 		transport := rewritehttp.NewProxyTransport()
 		if isHTTPS {
 			backend.EnableHTTP2, backend.TLS = true, &tls.Config{NextProtos: []string{"h2", "http/1.1"}}
@@ -121,20 +146,21 @@ func TestAnUnfinishedLoginHoldsOneConnectionForTenSeconds(t *testing.T) {
 		}
 		proxy := rewritehttp.NewProxy(anyTarget)
 		proxy.Transport = transport
-		openAfter := func(status, client string) int32 {
-			r := httptest.NewRequest("GET", "/"+status, nil)
-			r.RemoteAddr = client
+		first, second := new(net.TCPAddr), new(net.TCPAddr)
+		openAfter := func(status string, connection net.Addr) int32 {
+			r := httptest.NewRequestWithContext(context.WithValue(t.Context(), http.LocalAddrContextKey, connection), "GET", "/"+status, nil)
+			r.RemoteAddr = time.Now().String() // a middleware may let the client choose it
 			r.Header.Set("Authorization", ntlmMessage(1, "ann"))
 			outcome(proxy, r)
 			synctest.Wait()
 			return open.Load()
 		}
-		assert.EqualValues(t, 0, openAfter("200", "192.0.2.1:1"))
+		assert.EqualValues(t, 0, openAfter("200", first))
 		for range 5 {
-			assert.EqualValues(t, 1, openAfter("401", "192.0.2.1:1"))
+			assert.EqualValues(t, 1, openAfter("401", first))
 			time.Sleep(9 * time.Second)
 		}
-		assert.EqualValues(t, 2, openAfter("401", "192.0.2.1:2"))
+		assert.EqualValues(t, 2, openAfter("401", second))
 		time.Sleep(10 * time.Second)
 		synctest.Wait()
 		assert.Zero(t, open.Load())

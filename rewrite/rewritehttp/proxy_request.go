@@ -23,7 +23,7 @@ func prepare(pr *httputil.ProxyRequest, target *url.URL) {
 		return
 	}
 	replaceForwarded(pr)
-	secureConnection(pr.Out)
+	secureConnection(pr)
 	wrapBody(pr)
 }
 

@@ -54,15 +54,14 @@ func NewProxyTransport() *ProxyTransport {
 // of the Rewrite of [NewProxy], or when you call [SetUpstream]. Any other hook in a request that a server has
 // received, or in the context of a proxy's request, cannot be told from that of httputil, and is dropped.
 //
-// To pass interim responses on, give the proxy the field Transport instead. Then set the headers of your
-// middleware in ModifyResponse, and do not put the proxy inside a TimeoutHandler, which would turn an error into 200.
-// The proxy then also does without the following.
-//
-// It refuses a request that has two spellings of one header with different values, such as X_User and X-User, with an
-// error that matches [rewrite.ErrRefused]. PHP and WSGI read both as one header, so a client could override yours.
+// A ProxyTransport also refuses a request that has two spellings of one header with different values, such as X_User
+// and X-User, with an error that matches [rewrite.ErrRefused]. PHP and WSGI read both as one, so a client could override yours.
 //
 // It sends the first message of a login by NTLM on an HTTP/1 connection of its own. After a 401, that waits for ten
 // seconds for the last message, which has to come on the same connection of the client, and to go to the same server.
+//
+// To pass interim responses on, give the proxy the field Transport instead, which does none of this. Then set the headers of
+// your middleware in ModifyResponse, and do not put the proxy inside a TimeoutHandler, which would turn an error into 200.
 type ProxyTransport struct{ *http.Transport }
 
 // Clone returns a deep copy of t, which withholds interim responses too.

@@ -137,10 +137,10 @@ func (u *upload) endRead(n int, err error) (attempt, error) {
 	return u.attempt, err
 }
 
-func (u *upload) failure() error {
+func (u *upload) state() attempt {
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	return u.readErr
+	return u.attempt
 }
 
 // Close leaves the client's body open for another backend unless it is claimed. While an unfinished upload stays

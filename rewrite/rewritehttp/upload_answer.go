@@ -47,18 +47,20 @@ func settleUpload(res *http.Response) error {
 		return nil
 	}
 	isShort := 0 <= res.ContentLength && res.ContentLength < maxHeldPage
-	holds := res.StatusCode > 299 || isShort
+	holds, givesUp := res.StatusCode > 299 || isShort, func() bool { return false }
 	if !holds && u.length >= 0 {
-		isFinished, hasBackendPaused := u.awaitEnd()
-		if isFinished {
+		deadline := time.Now().Add(u.timeToDiscard())
+		hasBackendPaused := u.awaitEnd(deadline)
+		if u.state().isFinished {
 			return nil
 		}
-		holds = hasBackendPaused && u.isLast // as nginx asks for by default
+		holds = hasBackendPaused && u.isLast                                                // as nginx asks for by default
+		givesUp = func() bool { return u.state().isFinished || time.Now().After(deadline) } // it may be an endless stream
 	}
 	if holds {
-		isWhole, err := holdPage(res)
+		isWhole, err := holdPage(res, givesUp)
 		if err != nil {
-			return cmp.Or(u.failure(), err) // a transport drops its connection after a failed read of the upload
+			return cmp.Or(u.state().readErr, err) // a transport drops its connection after a failed read of the upload
 		}
 		// An unclaimed body is not discarded, because reading it would tell the client to continue, and because the
 		// caller can still give it to another backend.
@@ -75,10 +77,9 @@ func settleUpload(res *http.Response) error {
 	return nil
 }
 
-// awaitEnd waits as long as the upload goes on, within the limit for discarding one. The time of a read is the
-// client's, and that between two reads is the backend's.
-func (u *upload) awaitEnd() (isFinished, hasBackendPaused bool) {
-	deadline := time.Now().Add(u.timeToDiscard())
+// awaitEnd waits as long as the upload goes on. The time of a read is the client's, and that between two reads is
+// the backend's. A backend that has not invited the body has not paused.
+func (u *upload) awaitEnd(deadline time.Time) (hasBackendPaused bool) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	for !u.isFinished && !u.isClosed && !u.isStopped && time.Now().Before(deadline) {
@@ -88,10 +89,10 @@ func (u *upload) awaitEnd() (isFinished, hasBackendPaused bool) {
 		}
 		hasMoved := func() bool { return u.received != received || u.isReading != wasReading || u.isClosed }
 		if !u.waitUntil(hasMoved, min(pause, time.Until(deadline))) {
-			return false, !wasReading && time.Now().Before(deadline)
+			return u.isClaimed && !wasReading
 		}
 	}
-	return u.isFinished, u.isClosed && u.readErr == nil
+	return u.isClaimed && u.isClosed && u.readErr == nil
 }
 
 // waitUntil reports whether holds has come true within the limit. The caller has locked u.mu.
@@ -142,10 +143,16 @@ func (u *upload) follow(res *http.Response) *earlyAnswer {
 	return answer
 }
 
-// holdPage reads the body of res ahead, and reports whether it has ended within maxHeldPage.
-func holdPage(res *http.Response) (isWhole bool, err error) {
-	page := new(bytes.Buffer)
-	_, err = io.CopyN(page, res.Body, maxHeldPage)
+// holdPage reads the body of res ahead, and reports whether it has ended within maxHeldPage. It asks givesUp before
+// each read. Nothing can interrupt a read, and one in the background could write the trailers while httputil reads them.
+func holdPage(res *http.Response, givesUp func() bool) (isWhole bool, err error) {
+	page, buf := new(bytes.Buffer), sharedBuffers{}.Get()
+	defer sharedBuffers{}.Put(buf)
+	for err == nil && page.Len() < maxHeldPage && !givesUp() {
+		var n int
+		n, err = res.Body.Read(buf)
+		page.Write(buf[:n])
+	}
 	isWhole = err == io.EOF
 	if err != nil && !isWhole {
 		return false, err

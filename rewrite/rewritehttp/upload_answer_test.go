@@ -80,6 +80,51 @@ func TestAStreamedAnswerWaitsForAnUploadThatGoesOn(t *testing.T) {
 	}
 }
 
+// The client has asked to close its connection, and the backend pauses, so the answer is held at first.
+func TestAnEndlessAnswerIsNotHeldForEver(t *testing.T) {
+	for readsAfter, want := range map[time.Duration]time.Duration{time.Second: 1200 * time.Millisecond, time.Hour: 5100 * time.Millisecond} {
+		synctest.Test(t, func(t *testing.T) {
+			proxy := proxyOverPipe(func(conn net.Conn, r *http.Request) {
+				defer time.AfterFunc(readsAfter, func() { io.Copy(io.Discard, r.Body) }).Stop()
+				_, err := io.WriteString(conn, streamedHead)
+				for err == nil {
+					time.Sleep(300 * time.Millisecond)
+					_, err = io.WriteString(conn, "1\r\nx\r\n")
+				}
+			})
+			began, modify := time.Now(), proxy.ModifyResponse
+			proxy.ModifyResponse = func(res *http.Response) error {
+				assert.NoError(t, modify(res))
+				assert.Equal(t, want, time.Since(began))
+				return context.Canceled
+			}
+			proxy.ErrorHandler = func(http.ResponseWriter, *http.Request, error) {}
+			r := httptest.NewRequest("PUT", "/", strings.NewReader(strings.Repeat("x", 1<<20)))
+			r.Close = true
+			outcome(proxy, r)
+			time.Sleep(time.Minute)
+		})
+	}
+}
+
+// The error of a closed body of HTTP/2 is known only by its text.
+func TestABodyThatTheProgramHasClosedIsNotTheClientsFault(t *testing.T) {
+	proxy := quietProxy(backendOf(t, func(_ http.ResponseWriter, r *http.Request) { io.Copy(io.Discard, r.Body) }))
+	for _, h2c := range []bool{false, true} {
+		front := httptest.NewTestServer(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			r.Body.Close()
+			proxy.ServeHTTP(w, r)
+		}))
+		front.Config.Protocols = traffictest.Protocols(h2c)
+		front.Start()
+		client := &http.Client{Transport: &http.Transport{Protocols: traffictest.Protocols(h2c)}}
+		res, err := client.Post(front.URL, "text/plain", strings.NewReader("order"))
+		require.NoError(t, err)
+		res.Body.Close()
+		assert.Equal(t, http.StatusBadGateway, res.StatusCode, h2c)
+	}
+}
+
 func TestLiveNginxGetsTheEndOfAnEarlyAnswer(t *testing.T) {
 	nginx, address := live.Find(t, "nginx", "nginx-light"), live.ReserveAddr(t)
 	proxy := serve(t, quietProxy(rawBackend(t, func(conn net.Conn, r *http.Request) {

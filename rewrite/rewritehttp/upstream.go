@@ -47,7 +47,7 @@ func SetUpstream(pr *httputil.ProxyRequest, target *url.URL) {
 	}
 	restoreQuery(pr)
 	sendTo(pr, target)
-	secureConnection(pr.Out)
+	secureConnection(pr)
 	if pr.In.ProtoMajor < 2 {
 		wrapUpload(pr)
 	}
