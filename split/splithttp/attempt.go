@@ -71,7 +71,7 @@ func (a *attempt) gotConn(httptrace.GotConnInfo) {
 // receive is the ModifyResponse of the attempt.
 func (a *attempt) receive(res *http.Response) error {
 	a.hasResponse = true
-	a.server.noteAnswer()
+	a.server.noteAnswer(res.StatusCode)
 	if a.body != nil {
 		a.body.isAnswered.Store(true)
 	}
@@ -86,8 +86,8 @@ func (a *attempt) receive(res *http.Response) error {
 func (a *attempt) fail(w http.ResponseWriter, out *http.Request, failure error) {
 	failure = cmp.Or(httpcopy.CheckUpgrade(out.Header), failure)
 	_, isTooLarge := errors.AsType[*http.MaxBytesError](failure)
-	isRefused := isTooLarge || errors.Is(failure, rewrite.ErrRefused)
-	if isRefused && a.isFirstOwed.Load() { // the server has had no chance to answer
+	isRefused := isTooLarge || errors.Is(failure, rewrite.ErrRefused) || a.body != nil && a.body.isBroken.Load()
+	if isRefused && a.isFirstOwed.Load() && !a.hasServedOthers() { // the server has had no chance to answer
 		a.server.silence.end()
 	}
 	// The context ends if the client has left or the proxy has refused the request, which is not the server's fault.
@@ -114,11 +114,12 @@ func (a *attempt) fail(w http.ResponseWriter, out *http.Request, failure error) 
 
 // noteSilence is for an attempt that has ended without a response. It reports whether it has logged the failure.
 func (a *attempt) noteSilence(failure error) (isLogged bool) {
-	if !a.wasConnected.Load() || a.hasServedOthers() {
+	isUpgrade := len(a.original.Header["Upgrade"]) > 0 // which a transport for HTTP/2 fails by itself
+	if !a.wasConnected.Load() || a.hasServedOthers() || isUpgrade {
 		return false
 	}
 	a.server.silence.beginNow()
-	return a.server.report("is silent", withoutURL(failure))
+	return a.server.reportSilence(withoutURL(failure))
 }
 
 func (a *attempt) hasServedOthers() bool { return a.server.silence.answers.Load() != a.answers }
@@ -155,9 +156,11 @@ func (a *attempt) mayRepeat(out *http.Request, wasReceived bool) bool {
 	return onlyReads(a.original) && onlyReads(out) && a.receivers < maxReceivers
 }
 
-// answer leaves the failure to the server's proxy, or does what an httputil.ReverseProxy does by default, unless
-// the request has been refused.
+// answer leaves the failure to the server's proxy, or else answers 400 to a refusal and 502 to anything else.
 func (a *attempt) answer(w http.ResponseWriter, out *http.Request, failure error) {
+	if wrapper, ok := w.(tunnelWriter); ok { // the caller may assert the type of its own
+		w = wrapper.ResponseWriter
+	}
 	if handle := a.server.proxy.ErrorHandler; handle != nil {
 		handle(w, out, failure)
 		return
@@ -183,16 +186,21 @@ type keptBody struct {
 	body       io.ReadCloser
 	isTouched  atomic.Bool
 	isAnswered atomic.Bool
+	isClosed   atomic.Bool
+	isBroken   atomic.Bool // a read has failed before Close, as when the client is too slow
 }
 
 func (b *keptBody) Read(p []byte) (int, error) {
 	b.isTouched.Store(true)
-	return b.body.Read(p)
+	n, err := b.body.Read(p)
+	b.isBroken.Store(err != nil && err != io.EOF && !b.isClosed.Load())
+	return n, err
 }
 
 func (b *keptBody) Close() error {
 	if !b.isTouched.Load() && !b.isAnswered.Load() {
 		return nil
 	}
+	b.isClosed.Store(true)
 	return b.body.Close()
 }

@@ -47,12 +47,13 @@ import (
 // has left after waiting a second for a connection. Paused servers get other requests only if nothing else is left.
 //
 // A server is silent if it has answered nothing since a request that it got a second ago, or since one that has ended
-// without a response, unless that was refused or its client has left. So is a server that is frozen or hangs up, until
-// it sends any response. It keeps its next turn, and then gets single requests, at waits that double from one
-// second to ten. Its other turns go to the servers of its own version, and if those are all silent, they share as usual.
+// without a response, unless that was refused, was an upgrade, or has lost its client. That describes a server that is
+// frozen or hangs up. Any response ends the silence. A silent server keeps its next turn, and then gets single requests,
+// at waits that double from one second to ten. Its other turns go to the servers of its own version that are not silent,
+// and whose latest answer was no 5xx. If there is none, it keeps those turns too.
 //
 // The requests that a frozen server does get wait for the transport's ResponseHeaderTimeout, or until their clients
-// leave. A server that only holds long polls counts as silent too, so it can get fewer of them than its share.
+// leave. A server that has only slow requests, such as long polls, counts as silent too, so it can get fewer of them than its share.
 //
 // The handler learns of connections through package httptrace. A transport of your own has to pass the request's
 // context on to an http.Transport, and needs another context for a request of its own.

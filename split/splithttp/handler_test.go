@@ -12,6 +12,7 @@ import (
 	"net/http/httptest"
 	"net/http/httputil"
 	"net/url"
+	"os"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -297,6 +298,34 @@ func TestBytesBeforeA101Arrive(t *testing.T) {
 	conn.(*net.TCPConn).CloseWrite()
 	echoed, _ := io.ReadAll(answers)
 	assert.Equal(t, "before after", string(echoed))
+}
+
+func TestAnErrorHandlerGetsTheCallersWriterDuringAnUpgrade(t *testing.T) {
+	dead, r := deadProxy(t), request("GET", "/", "")
+	r.Header = http.Header{"Connection": {"Upgrade"}, "Upgrade": {"websocket"}}
+	dead.ErrorHandler = func(w http.ResponseWriter, _ *http.Request, _ error) { fmt.Fprintf(w, "%T", w) }
+	assert.Equal(t, "*httptest.ResponseRecorder", outcome(inOrder(t, dead, dead), r))
+}
+
+func TestAnUpgradeThatHTTP2CannotCarrySilencesNoServer(t *testing.T) {
+	server := httptest.NewTestServer(t, http.NotFoundHandler())
+	server.EnableHTTP2 = true
+	server.StartTLS()
+	var logged strings.Builder
+	proxy := rewritehttp.NewProxy(&url.URL{Scheme: "https", Host: server.Listener.Addr().String()})
+	proxy.Transport, proxy.ErrorLog = server.Client().Transport, log.New(&logged, "", 0)
+	r := request("GET", "/", "")
+	r.Header = http.Header{"Connection": {"Upgrade"}, "Upgrade": {"SPDY/3.1"}}
+	assert.Equal(t, "502", outcome(inOrder(t, proxy), r))
+	assert.NotContains(t, logged.String(), "silent")
+}
+
+func TestAClientThatIsTooSlowSilencesNoServer(t *testing.T) {
+	var logged strings.Builder
+	proxy := echoingProxy(t)
+	proxy.ErrorLog = log.New(&logged, "", 0)
+	assert.Equal(t, "504", outcome(inOrder(t, proxy), httptest.NewRequest("POST", "/", iotest.ErrReader(os.ErrDeadlineExceeded))))
+	assert.NotContains(t, logged.String(), "silent")
 }
 
 func TestARefusalIsNeitherRepeatedNorLogged(t *testing.T) {

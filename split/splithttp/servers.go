@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"log"
 	"math/rand/v2"
+	"net/http"
 	"net/http/httputil"
 	"slices"
 	"sync/atomic"
@@ -52,6 +53,7 @@ func (v *version) take(c candidates, tried map[*server]bool) turn {
 	if len(v.servers) == 0 {
 		return turn{}
 	}
+	var inLine []*server // the one whose turn it is
 	if len(tried) == 0 { // a retry that took a turn would make the failed server the next request's first choice too
 		next := &v.servers[v.turns.Add(1)%uint64(len(v.servers))]
 		if next.keepsTurn() {
@@ -59,6 +61,7 @@ func (v *version) take(c candidates, tried map[*server]bool) turn {
 				return t
 			}
 		}
+		inLine = append(inLine, next)
 	}
 	var others []*server
 	for i := range v.servers {
@@ -66,8 +69,10 @@ func (v *version) take(c candidates, tried map[*server]bool) turn {
 			others = append(others, s)
 		}
 	}
-	answering, first := slices.DeleteFunc(slices.Clone(others), (*server).isSilent), v.spareTurns.Add(1)
-	for _, group := range [][]*server{answering, others} {
+	// A server that fails at once must not get the turns of those that are merely slow.
+	sound := slices.DeleteFunc(slices.Clone(others), func(s *server) bool { return s.isSilent() || s.isFailing.Load() })
+	first := v.spareTurns.Add(1)
+	for _, group := range [][]*server{sound, inLine, others} {
 		for i := range uint64(len(group)) {
 			if t := group[(first+i)%uint64(len(group))].take(c); t.server != nil {
 				return t
@@ -87,9 +92,10 @@ func (v *version) has(c candidates, tried map[*server]bool) bool {
 }
 
 type server struct {
-	proxy   *httputil.ReverseProxy
-	pause   atomic.Pointer[pause] // nil while it is reachable
-	silence silence
+	proxy     *httputil.ReverseProxy
+	pause     atomic.Pointer[pause] // nil while it is reachable
+	silence   silence
+	isFailing atomic.Bool // its latest answer was a 5xx
 
 	name       string
 	address    atomic.Value // the string that its transport has last dialed, which unlike a URL no client can choose
@@ -131,9 +137,11 @@ func (t turn) end() {
 
 // noteUnreachable begins a new pause. That replaces a silence, whose longer waits would delay the server's return.
 func (s *server) noteUnreachable(cause error) {
-	s.pause.Store(&pause{end: time.Now().Add(pauseLength)})
 	s.silence.end()
-	s.report("is paused", cause)
+	if s.pause.Swap(&pause{end: time.Now().Add(pauseLength)}) == nil {
+		s.isReported.Store(true)
+		s.logf("splithttp: %v is paused: %v", s, cause)
+	}
 }
 
 func (s *server) noteReachable() {
@@ -142,7 +150,8 @@ func (s *server) noteReachable() {
 	}
 }
 
-func (s *server) noteAnswer() {
+func (s *server) noteAnswer(status int) {
+	s.isFailing.Store(status >= http.StatusInternalServerError)
 	s.silence.answers.Add(1)
 	s.silence.end()
 	isBack := s.isReported.Load() && s.pause.Load() == nil // one that is stopping still answers its last requests
@@ -151,11 +160,11 @@ func (s *server) noteAnswer() {
 	}
 }
 
-// report logs the state of s and returns true, unless that has been done since s was last back.
-func (s *server) report(state string, cause any) (isNews bool) {
+// reportSilence logs it and returns true, unless s has been reported since it was last back.
+func (s *server) reportSilence(cause any) (isNews bool) {
 	isNews = !s.isReported.Swap(true)
 	if isNews {
-		s.logf("splithttp: %v %s: %v", s, state, cause)
+		s.logf("splithttp: %v is silent: %v", s, cause)
 	}
 	return isNews
 }

@@ -3,6 +3,7 @@ package splithttp_test
 // Turns and pauses, with servers in memory and a simulated clock.
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -32,6 +33,7 @@ import (
 type fakeServer struct {
 	name            string
 	isDown, crashes bool
+	status          int // or 0 for 200
 	dialTime        time.Duration
 	answerTime      func(*http.Request) time.Duration // after which it answers, or times out if that is a minute
 	dials, requests atomic.Int32
@@ -55,7 +57,7 @@ func (s *fakeServer) RoundTrip(r *http.Request) (*http.Response, error) {
 		return nil, io.ErrUnexpectedEOF
 	}
 	body := io.NopCloser(strings.NewReader(s.name))
-	return &http.Response{StatusCode: http.StatusOK, Header: http.Header{}, Body: body, ContentLength: int64(len(s.name)), Request: r}, nil
+	return &http.Response{StatusCode: cmp.Or(s.status, http.StatusOK), Header: http.Header{}, Body: body, ContentLength: int64(len(s.name)), Request: r}, nil
 }
 
 func (s *fakeServer) await(r *http.Request) error {

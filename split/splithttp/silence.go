@@ -1,7 +1,7 @@
 package splithttp
 
 // Noticing a server that accepts connections but does not answer. Handler defines when it is silent. A long poll
-// or a request that crashes its handler looks the same, so unlike a pause, silence moves nobody to another version.
+// or a request that crashes its handler looks the same, so unlike a pause, silence moves no turn to another version.
 
 import (
 	"sync/atomic"
@@ -37,7 +37,7 @@ func (s *server) keepsTurn() bool {
 	if last == nil { // this is not logged, because s may be an idle server whose last client has left
 		return s.silence.lastTurn.CompareAndSwap(nil, &keptTurn{time.Now(), firstWait})
 	}
-	s.report("is silent", "it has answered nothing for over a second")
+	s.reportSilence("it has answered nothing for over a second")
 	isDue := time.Since(last.began) >= last.wait
 	return isDue && s.silence.lastTurn.CompareAndSwap(last, &keptTurn{time.Now(), min(2*last.wait, longestWait)})
 }

@@ -85,18 +85,32 @@ func TestSilentServersKeepTheirVersionAndShareItsTurns(t *testing.T) {
 		a, b, canary := &fakeServer{name: "a", answerTime: longPoll}, &fakeServer{name: "b", answerTime: longPoll}, &fakeServer{name: "canary"}
 		picker := pickerOf(t, split.Backend{Weight: 9}, split.Backend{Weight: 1})
 		sendSteadily(t, splithttp.Handler(picker, nil, proxiesOf(a, b), proxiesOf(canary)), 10*time.Second, time.Hour)
-		assert.InDelta(t, 90, a.requests.Load(), 1)
+		assert.EqualValues(t, 90, a.requests.Load())
 		assert.EqualValues(t, 20, canary.requests.Load())
+	})
+}
+
+func TestAServerThatFailsAtOnceGetsNoTurnsOfSlowOnes(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		slow := func(*http.Request) time.Duration { return 20 * time.Second }
+		failing := &fakeServer{name: "failing", status: http.StatusServiceUnavailable}
+		h := oneVersion(t, proxiesOf(failing, &fakeServer{name: "a", answerTime: slow}, &fakeServer{name: "b", answerTime: slow}))
+		sendSteadily(t, h, 15*time.Second, time.Hour)
+		assert.EqualValues(t, 100, failing.requests.Load())
 	})
 }
 
 func TestAServerThatWasFrozenAndThenDownReturnsAfterItsPause(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		stuck := &fakeServer{name: "stuck", answerTime: frozen}
-		h := oneVersion(t, proxiesOf(stuck, &fakeServer{name: "up"}))
+		var logged strings.Builder
+		proxies := proxiesOf(stuck, &fakeServer{name: "up"})
+		proxies[0].ErrorLog = log.New(&logged, "", 0)
+		h := oneVersion(t, proxies)
 		sendSteadily(t, h, 20*time.Second, time.Hour)
 		stuck.answerTime, stuck.isDown = nil, true
 		count(h, 2)
+		assert.Contains(t, logged.String(), "is paused")
 		stuck.isDown = false
 		time.Sleep(time.Second)
 		assert.Equal(t, map[string]int{"stuck": 5, "up": 5}, count(h, 10))
