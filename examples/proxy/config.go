@@ -243,5 +243,5 @@ func isAddress(name string) bool {
 // hasValidPort also holds without a port, which means 80.
 func hasValidPort(target *url.URL) bool {
 	port, err := strconv.ParseUint(cmp.Or(target.Port(), "80"), 10, 16)
-	return err == nil && port > 0
+	return err == nil && port > 0 && !strings.HasSuffix(target.Host, ":")
 }

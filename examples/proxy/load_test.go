@@ -48,6 +48,7 @@ func TestAFileWithASlipLeavesTheRoutesAsTheyAre(t *testing.T) {
 		"- user: {header: 'X-User: ann'}":        "either a cookie or a header",
 		"- backends: [{weight: 1, servers: []}]": "backend 0: servers is empty",
 		"- backends: [{weight: 1, servers: ['web:1', 'web:65536']}]":                               "server 1 has a port that cannot exist",
+		"- backends: [{weight: 1, name: 'web:'}]":                                                  "server 0 has a port that cannot exist",
 		"- backends: [{weight: 1, name: 'web:0'}]":                                                 "server 0 has a port that cannot exist",
 		"- backends: [{weight: 9, name: 'web:1'}, {weight: 1, name: 'web:1'}]":                     "backend 1 has the name and the servers of backend 0",
 		"- backends: [{weight: 9, servers: ['a:1', 'b:1']}, {weight: 1, servers: ['b:1', 'a:1']}]": "backend 1 has the name and the servers of backend 0",
