@@ -80,7 +80,8 @@
 // ca.crl in the policy's Secret. A request gets 400 without a valid certificate, even over
 // plain HTTP, and 421 if its TLS connection was made for another server name. The backend gets
 // ssl-client-* headers that the client cannot supply itself. A certificate is not valid if a value in
-// the name of its subject or its issuer is no string, or is a UniversalString.
+// the name of its subject or its issuer is no UTF8String, PrintableString, IA5String, T61String,
+// NumericString or BMPString.
 //
 // The paths of ACME challenges need no certificate, as long as they are listed in
 // no-tls-redirect-locations in ingress-nginx's ConfigMap, which they are by default.
