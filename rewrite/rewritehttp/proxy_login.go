@@ -24,7 +24,7 @@ type loginKey struct {
 }
 
 func (t *ProxyTransport) forwardLogin(r *http.Request, login httpcopy.Login) (*http.Response, error) {
-	// A server has this pointer for one connection alone, whereas a middleware may let the client choose RemoteAddr.
+	// A TCP listener makes this pointer for each connection, whereas a middleware may let the client choose RemoteAddr.
 	key := loginKey{t.Transport, r.Context().Value(http.LocalAddrContextKey)}
 	if reflect.ValueOf(key.client).Kind() != reflect.Pointer {
 		key.client = r.RemoteAddr

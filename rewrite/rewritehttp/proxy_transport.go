@@ -59,6 +59,8 @@ func NewProxyTransport() *ProxyTransport {
 //
 // It sends the first message of a login by NTLM on an HTTP/1 connection of its own. After a 401, that waits for ten
 // seconds for the last message, which has to come on the same connection of the client, and to go to the same server.
+// Logins that overlap can still fail if the client closes its connection after each message, as nginx does by default,
+// if Protocols lacks HTTP/1, or if your listener gives all its connections the same LocalAddr pointer.
 //
 // To pass interim responses on, give the proxy the field Transport instead, which does none of this. Then set the headers of
 // your middleware in ModifyResponse, and do not put the proxy inside a TimeoutHandler, which would turn an error into 200.

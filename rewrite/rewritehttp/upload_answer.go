@@ -54,8 +54,9 @@ func settleUpload(res *http.Response) error {
 		if u.state().isFinished {
 			return nil
 		}
-		holds = hasBackendPaused && u.isLast                                                // as nginx asks for by default
-		givesUp = func() bool { return u.state().isFinished || time.Now().After(deadline) } // it may be an endless stream
+		// nginx asks to close its connection by default. The answer may be an endless stream, so that hold has an end.
+		holds = hasBackendPaused && u.isLast
+		givesUp = func() bool { return u.state().isFinished || time.Now().After(deadline) }
 	}
 	if holds {
 		isWhole, err := holdPage(res, givesUp)

@@ -100,7 +100,7 @@ func (a *attempt) fail(w http.ResponseWriter, out *http.Request, failure error) 
 		a.answer(w, out, failure)
 		return
 	}
-	isLogged := isUnreachable || a.noteSilence(failure)
+	isLogged := isUnreachable || a.noteSilence(out, failure)
 	next := a.turnAfter(out, failure, !isUnreachable || a.wasConnected.Load())
 	if next.server == nil {
 		a.answer(w, out, failure)
@@ -113,8 +113,8 @@ func (a *attempt) fail(w http.ResponseWriter, out *http.Request, failure error) 
 }
 
 // noteSilence is for an attempt that has ended without a response. It reports whether it has logged the failure.
-func (a *attempt) noteSilence(failure error) (isLogged bool) {
-	isUpgrade := len(a.original.Header["Upgrade"]) > 0 // which a transport for HTTP/2 fails by itself
+func (a *attempt) noteSilence(out *http.Request, failure error) (isLogged bool) {
+	isUpgrade := len(out.Header["Upgrade"]) > 0 // which a transport for HTTP/2 fails by itself
 	if !a.wasConnected.Load() || a.hasServedOthers() || isUpgrade {
 		return false
 	}

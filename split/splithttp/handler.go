@@ -50,7 +50,7 @@ import (
 // without a response, unless that was refused, was an upgrade, or has lost its client. That describes a server that is
 // frozen or hangs up. Any response ends the silence. A silent server keeps its next turn, and then gets single requests,
 // at waits that double from one second to ten. Its other turns go to the servers of its own version that are not silent,
-// and whose latest answer was no 5xx. If there is none, it keeps those turns too.
+// and whose last three answers were not all a 5xx. If there is none, it keeps those turns too.
 //
 // The requests that a frozen server does get wait for the transport's ResponseHeaderTimeout, or until their clients
 // leave. A server that has only slow requests, such as long polls, counts as silent too, so it can get fewer of them than its share.

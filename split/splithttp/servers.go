@@ -69,8 +69,8 @@ func (v *version) take(c candidates, tried map[*server]bool) turn {
 			others = append(others, s)
 		}
 	}
-	// A server that fails at once must not get the turns of those that are merely slow.
-	sound := slices.DeleteFunc(slices.Clone(others), func(s *server) bool { return s.isSilent() || s.isFailing.Load() })
+	// A server that fails every request at once must not get the turns of those that are merely slow.
+	sound := slices.DeleteFunc(slices.Clone(others), func(s *server) bool { return s.isSilent() || s.errorsInARow.Load() >= 3 })
 	first := v.spareTurns.Add(1)
 	for _, group := range [][]*server{sound, inLine, others} {
 		for i := range uint64(len(group)) {
@@ -92,10 +92,10 @@ func (v *version) has(c candidates, tried map[*server]bool) bool {
 }
 
 type server struct {
-	proxy     *httputil.ReverseProxy
-	pause     atomic.Pointer[pause] // nil while it is reachable
-	silence   silence
-	isFailing atomic.Bool // its latest answer was a 5xx
+	proxy        *httputil.ReverseProxy
+	pause        atomic.Pointer[pause] // nil while it is reachable
+	silence      silence
+	errorsInARow atomic.Int64 // how many of its latest answers were a 5xx
 
 	name       string
 	address    atomic.Value // the string that its transport has last dialed, which unlike a URL no client can choose
@@ -151,7 +151,11 @@ func (s *server) noteReachable() {
 }
 
 func (s *server) noteAnswer(status int) {
-	s.isFailing.Store(status >= http.StatusInternalServerError)
+	if status >= http.StatusInternalServerError {
+		s.errorsInARow.Add(1)
+	} else {
+		s.errorsInARow.Store(0)
+	}
 	s.silence.answers.Add(1)
 	s.silence.end()
 	isBack := s.isReported.Load() && s.pause.Load() == nil // one that is stopping still answers its last requests

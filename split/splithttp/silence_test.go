@@ -90,6 +90,32 @@ func TestSilentServersKeepTheirVersionAndShareItsTurns(t *testing.T) {
 	})
 }
 
+func TestScatteredErrorsGiveASilentServerNoTurns(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		crashing, up := &fakeServer{name: "crashing", crashes: true}, &fakeServer{name: "up"}
+		h := oneVersion(t, proxiesOf(crashing, up))
+		count(h, 4)
+		for i := range 30 {
+			up.status = []int{500, 500, 200}[i%3]
+			count(h, 1)
+		}
+		assert.EqualValues(t, 2, crashing.requests.Load())
+	})
+}
+
+func TestAnOfferOfH2CDoesNotHideAServerThatHangsUp(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		crashing := &fakeServer{name: "crashing", crashes: true}
+		h := oneVersion(t, proxiesOf(crashing, &fakeServer{name: "up"}))
+		for range 20 {
+			r := request("POST", "/", "order")
+			r.Header = http.Header{"Connection": {"Upgrade"}, "Upgrade": {"h2c"}}
+			outcome(h, r)
+		}
+		assert.EqualValues(t, 2, crashing.requests.Load())
+	})
+}
+
 func TestAServerThatFailsAtOnceGetsNoTurnsOfSlowOnes(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		slow := func(*http.Request) time.Duration { return 20 * time.Second }
