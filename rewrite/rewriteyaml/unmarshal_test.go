@@ -93,13 +93,13 @@ func TestASoundFileGivesTheResultOfYAML(t *testing.T) {
 
 func TestAFieldsKeyMayHaveAnyLetterCase(t *testing.T) {
 	for text, exact := range map[string]string{
-		"Options: {allowedHosts: [a]}\nREAD_TIMEOUT: 1s":                  "options: {allowedhosts: [a]}\nread_timeout: 1s",
-		"services: [exportTo: ['.']]":                                     "services: [exportto: ['.']]",
-		"backends: [{<<: {Name: a, Weight: 1}, name: b}]":                 "backends: [{name: b, weight: 1}]",
-		"backends: [&a {Name: a}]\nlabels: *a\nextra: *a":                 "backends: [{name: a}]\nlabels: {Name: a}\nextra: {Name: a}",
-		"labels: &a {Name: a}\nbackends: [*a]":                            "labels: {Name: a}\nbackends: [{name: a}]",
-		"redirects: [{<<: {to: /a}, To: /b, headers: {a: b, A: c}}]":      "redirects: [{to: /b, headers: {a: b, A: c}}]",
-		"sites: [Host: a]":                                                "sites: [host: a]",
+		"Options: {allowedHosts: [a]}\nREAD_TIMEOUT: 1s":             "options: {allowedhosts: [a]}\nread_timeout: 1s",
+		"services: [exportTo: ['.']]":                                "services: [exportto: ['.']]",
+		"backends: [{<<: {Name: a, Weight: 1}, name: b}]":            "backends: [{name: b, weight: 1}]",
+		"backends: [&a {Name: a}]\nlabels: *a\nextra: *a":            "backends: [{name: a}]\nlabels: {Name: a}\nextra: {Name: a}",
+		"labels: &a {Name: a}\nbackends: [*a]":                       "labels: {Name: a}\nbackends: [{name: a}]",
+		"redirects: [{<<: {to: /a}, To: /b, headers: {a: b, A: c}}]": "redirects: [{to: /b, headers: {a: b, A: c}}]",
+		"sites: [Host: a]": "sites: [host: a]",
 		"rules: [{Hook: Forward, Action: {setHost: a}}]":                  "rules: [{hook: Forward, action: {setHost: a}}]",
 		"mappings: [{Kind: Location, From: /a, To: /b}]":                  "mappings: [{kind: Location, from: /a, to: /b}]",
 		"redirects: [{Path: a, dropquery: true}]":                         "redirects: [{path: a, dropQuery: true}]",

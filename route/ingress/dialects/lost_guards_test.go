@@ -80,13 +80,13 @@ func TestFilesAreRefusedOnlyIfTheyMayHaveLostAGuard(t *testing.T) {
 		fmt.Sprintf(configMap, "ConfigMap", "proxy-real-ip-cid"):      false,
 
 		jwtPolicy: true,
-		strings.Replace(jwtPolicy, "targetRefs", "targetsRef", 1):        true,
-		strings.Replace(jwtPolicy, "spec", "spce", 1):                    true,
-		strings.Replace(jwtPolicy, "SecurityPolicy", "SecurityPolcy", 1): true,
-		fmt.Sprintf(ofGKE, "iap: {enabled: true}"):                       true,
-		fmt.Sprintf(ofGKE, "timeoutSec: 40"):                             false,
-		strings.Replace(jwtPolicy, "jwt", "cors", 1):                     false,
-		ingressWith(onlyOffice) + ingressWith(onlyOffice):                false,
+		strings.Replace(jwtPolicy, "targetRefs", "targetsRef", 1):                                                                true,
+		strings.Replace(jwtPolicy, "spec", "spce", 1):                                                                            true,
+		strings.Replace(jwtPolicy, "SecurityPolicy", "SecurityPolcy", 1):                                                         true,
+		fmt.Sprintf(ofGKE, "iap: {enabled: true}"):                                                                               true,
+		fmt.Sprintf(ofGKE, "timeoutSec: 40"):                                                                                     false,
+		strings.Replace(jwtPolicy, "jwt", "cors", 1):                                                                             false,
+		ingressWith(onlyOffice) + ingressWith(onlyOffice):                                                                        false,
 		strings.Replace(routeWithRules("", ruleToApp("", useFilter)), "hostnames:", "parentRefs: [{name: typo}], hostnames:", 1): false,
 	} {
 		s, problems := besideAnOpenHost(t, text, nil)
