@@ -123,7 +123,7 @@ func (c *controller) writeService(ctx context.Context, g *servedGateway, old *co
 			used[target] = true
 		}
 		spec.WithPorts(applycore.ServicePort().WithName("port-" + strconv.Itoa(port)).
-			WithProtocol(corev1.ProtocolTCP).WithPort(int32(port)).WithTargetPort(intstr.FromInt(target)))
+			WithProtocol(corev1.ProtocolTCP).WithPort(int32(port)).WithTargetPort(intstr.FromInt32(int32(target))))
 	}
 	annotations := map[string]string{gatewayAnnotation: g.object.key.String()}
 	for name, value := range model.Annotations {
