@@ -1,0 +1,90 @@
+package manual_test
+
+// The steps of docs/upgrading.md, taken as a user would.
+
+import (
+	"encoding/json"
+	"errors"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"net/http/httputil"
+	"strings"
+	"testing"
+	"testing/iotest"
+
+	"github.com/stretchr/testify/assert"
+
+	"github.com/readdress/readdress/rewrite/rewritehttp"
+	"github.com/readdress/readdress/visibility"
+)
+
+func discardBody(_ http.ResponseWriter, r *http.Request) { io.Copy(io.Discard, r.Body) }
+
+func codeOf(h http.Handler, header http.Header, body io.Reader) int {
+	w, r := httptest.NewRecorder(), httptest.NewRequest("POST", "/", body)
+	r.Header = header
+	h.ServeHTTP(w, r)
+	return w.Code
+}
+
+func TestDeletingOneOfTwoSpellingsInRewrite(t *testing.T) {
+	proxy := rewritehttp.NewProxy(serving(t, discardBody))
+	header := http.Header{"User-Agent": {"library"}, "User_agent": {"app"}}
+	assert.Equal(t, http.StatusBadRequest, codeOf(proxy, header, nil))
+
+	prepare := proxy.Rewrite
+	proxy.Rewrite = func(pr *httputil.ProxyRequest) {
+		prepare(pr)
+		pr.Out.Header.Del("user_agent")
+	}
+	assert.Equal(t, http.StatusOK, codeOf(proxy, header, nil))
+}
+
+func TestDeletingAHeaderThatConnectionNames(t *testing.T) {
+	target := serving(t, discardBody)
+	proxy := &httputil.ReverseProxy{
+		Rewrite:      func(pr *httputil.ProxyRequest) { rewritehttp.SetUpstream(pr, target) },
+		ErrorHandler: func(w http.ResponseWriter, _ *http.Request, _ error) { w.WriteHeader(http.StatusBadRequest) },
+	}
+	middleware := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		r.Header.Del("Connection")
+		r.Header.Del("X-Hop")
+		proxy.ServeHTTP(w, r)
+	})
+	header := http.Header{"Connection": {"X-Hop"}, "X-Hop": {"1"}}
+	assert.Equal(t, http.StatusBadRequest, codeOf(proxy, header, nil))
+	assert.Equal(t, http.StatusOK, codeOf(middleware, header, nil))
+}
+
+func TestFindingTheErrorOfAReplacedBody(t *testing.T) {
+	errDisk := errors.New("the stored upload cannot be read")
+	proxy := rewritehttp.NewProxy(serving(t, discardBody))
+	proxy.ErrorHandler = func(w http.ResponseWriter, _ *http.Request, err error) {
+		assert.ErrorIs(t, err, errDisk)
+		w.WriteHeader(http.StatusInternalServerError)
+	}
+	assert.Equal(t, http.StatusInternalServerError, codeOf(proxy, http.Header{}, iotest.ErrReader(errDisk)))
+}
+
+// A lenientLevel also takes the names in lower case.
+type lenientLevel struct{ visibility.Level }
+
+func (l *lenientLevel) UnmarshalText(text []byte) error {
+	return l.Level.UnmarshalText([]byte(strings.ToUpper(string(text))))
+}
+
+func (l *lenientLevel) UnmarshalJSON(data []byte) error {
+	var text string
+	err := json.Unmarshal(data, &text)
+	if err != nil {
+		return err
+	}
+	return l.UnmarshalText([]byte(text))
+}
+
+func TestATypeThatEmbedsALevelKeepsItsOwnNames(t *testing.T) {
+	var level lenientLevel
+	assert.NoError(t, json.Unmarshal([]byte(`"none"`), &level))
+	assert.Equal(t, visibility.None, level.Level)
+}
