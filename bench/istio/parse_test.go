@@ -148,7 +148,7 @@ func asOurs(m *mesh.ServiceEntryVisibility) {
 }
 
 // TestParse holds ParseConfigLenient against the decoder of istiod, and
-// ParseConfig against ParseConfigLenient: it refuses what that warns of, except for a setting that nothing reads.
+// ParseConfig against ParseConfigLenient: it refuses what that warns of, but a misplaced setting only if that hides services.
 func TestParse(t *testing.T) {
 	w := &writer{Rand: testseed.Rand(t, 3, 3)}
 	outcomes := make(map[string]int)
@@ -164,10 +164,13 @@ func TestParse(t *testing.T) {
 		if (err != nil) != (theirErr != nil) {
 			t.Fatalf("%s\n%v, istiod says %v", doc, err, theirErr)
 		}
-		warnings = slices.DeleteFunc(warnings, func(w visibility.Warning) bool { return w.Code == visibility.LostRestriction })
+		isMisplaced := func(w visibility.Warning) bool { return w.Code == visibility.LostRestriction }
+		mayRefuse := slices.ContainsFunc(warnings, isMisplaced)
+		warnings = slices.DeleteFunc(warnings, isMisplaced)
 		// Of names of namespaces the decoder knows nothing.
 		_, namesErr := visibility.Compile(&visibility.Config{DefaultExportTo: decoded.DefaultServiceExportTo})
-		if (strictErr != nil) != (err != nil || len(warnings) > 0 || namesErr != nil) {
+		mustRefuse := err != nil || len(warnings) > 0 || namesErr != nil
+		if strictErr == nil && mustRefuse || strictErr != nil && !mustRefuse && !mayRefuse {
 			t.Fatalf("%s\nstrict: %v\nlenient: %v, %v", doc, strictErr, err, warnings)
 		}
 		switch {
@@ -220,7 +223,7 @@ func TestExportTo(t *testing.T) {
 	try = func(list []string) {
 		compared++
 		_, theirs := validation.ValidateServiceEntry(config.Config{
-			Meta: config.Meta{Name: "entry", Namespace: "own"},
+			Name: "entry", Namespace: "own",
 			Spec: &networking.ServiceEntry{
 				Hosts:      []string{"a.example"},
 				Ports:      []*networking.ServicePort{{Number: 80, Name: "http", Protocol: "HTTP"}},

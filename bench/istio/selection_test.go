@@ -58,7 +58,7 @@ func randomWorld(r *rand.Rand) *world {
 	seen := make(map[visibility.Ref]bool)
 	for i := range 1 + r.IntN(6) {
 		e := visibility.Entry{
-			Ref:     visibility.Ref{Namespace: one(r, names), Name: fmt.Sprint("entry-", i)},
+			Namespace: one(r, names), Name: fmt.Sprint("entry-", i),
 			Hosts:   []string{sharedHost},
 			Created: int64(r.IntN(4)),
 		}
