@@ -149,7 +149,9 @@ func TestVaryOutlastsTheNextHandler(t *testing.T) {
 		require.NoError(t, err, name)
 		res.Body.Close()
 		server.Close()
-		assert.Equal(t, []string{"Origin, Accept, User-Agent"}, res.Header["Vary"], name)
+		require.Len(t, res.Header["Vary"], 1, name)
+		// After early hints, the order depends on whether httputil keeps the header, as the candidate for Go 1.28 does.
+		assert.ElementsMatch(t, []string{"Origin", "Accept", "User-Agent"}, strings.Split(res.Header.Get("Vary"), ", "), name)
 	}
 }
 
