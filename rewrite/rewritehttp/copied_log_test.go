@@ -100,6 +100,7 @@ func TestAccessLogHasALineForEveryOutcome(t *testing.T) {
 		require.True(t, lines.Scan())
 		assert.Equal(t, `method="GET" host="shop" `+want, strings.ReplaceAll(lines.Text(), target.String(), "B"))
 	}
+	assert.NoError(t, lines.Err())
 }
 
 func TestAccessLogHasNoStatusThatWasNotSent(t *testing.T) {
