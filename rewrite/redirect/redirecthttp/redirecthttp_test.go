@@ -2,11 +2,13 @@ package redirecthttp_test
 
 import (
 	"fmt"
+	"go/build"
 	"io"
 	"net/http"
 	"net/http/httptest"
 	"net/http/httputil"
 	"net/url"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -149,9 +151,11 @@ func TestVaryOutlastsTheNextHandler(t *testing.T) {
 		require.NoError(t, err, name)
 		res.Body.Close()
 		server.Close()
-		require.Len(t, res.Header["Vary"], 1, name)
-		// After early hints, the order depends on whether httputil keeps the header, as the candidate for Go 1.28 does.
-		assert.ElementsMatch(t, []string{"Origin", "Accept", "User-Agent"}, strings.Split(res.Header.Get("Vary"), ", "), name)
+		want := "Origin, Accept, User-Agent"
+		if name == "early hints" && slices.Contains(build.Default.ReleaseTags, "go1.28") { // its release candidate adds Origin last
+			want = "Accept, User-Agent, Origin"
+		}
+		assert.Equal(t, []string{want}, res.Header["Vary"], name)
 	}
 }
 
