@@ -165,12 +165,12 @@ func TestParse(t *testing.T) {
 			t.Fatalf("%s\n%v, istiod says %v", doc, err, theirErr)
 		}
 		isMisplaced := func(w visibility.Warning) bool { return w.Code == visibility.LostRestriction }
-		mayRefuse := slices.ContainsFunc(warnings, isMisplaced)
+		refusesMisplaced := slices.ContainsFunc(warnings, isMisplaced) && strings.Contains(fmt.Sprint(strictErr), "the setting is ignored")
 		warnings = slices.DeleteFunc(warnings, isMisplaced)
 		// Of names of namespaces the decoder knows nothing.
 		_, namesErr := visibility.Compile(&visibility.Config{DefaultExportTo: decoded.DefaultServiceExportTo})
 		mustRefuse := err != nil || len(warnings) > 0 || namesErr != nil
-		if strictErr == nil && mustRefuse || strictErr != nil && !mustRefuse && !mayRefuse {
+		if (strictErr != nil) != (mustRefuse || refusesMisplaced) {
 			t.Fatalf("%s\nstrict: %v\nlenient: %v, %v", doc, strictErr, err, warnings)
 		}
 		switch {
