@@ -3,33 +3,11 @@ package httpcopy
 import (
 	"bytes"
 	"encoding/base64"
-	"errors"
-	"fmt"
 	"maps"
-	"net"
 	"net/http"
 	"slices"
 	"strings"
-
-	"github.com/readdress/readdress/rewrite"
 )
-
-var errUpgrade = fmt.Errorf("the header Upgrade is not printable ASCII: %w", rewrite.ErrRefused)
-
-// CheckUpgrade returns a refusal if the request that an ErrorHandler has got offers an invalid upgrade. httputil
-// turns that down before it calls Rewrite, with an error of no particular type.
-func CheckUpgrade(header http.Header) error {
-	if strings.ContainsFunc(header.Get("Upgrade"), func(c rune) bool { return c < ' ' || c > '~' }) {
-		return errUpgrade
-	}
-	return nil
-}
-
-// IsTimeout reports whether a transport's error is a timeout.
-func IsTimeout(err error) bool {
-	failure, isOfNetwork := errors.AsType[net.Error](err)
-	return isOfNetwork && failure.Timeout()
-}
 
 // CloseAfterOffer returns the header to send with a request, and whether its connection must serve no
 // other request, even if the backend keeps it open. It does not change the given header.

@@ -11,6 +11,7 @@ import (
 
 	"github.com/readdress/readdress/internal/httpcopy"
 	"github.com/readdress/readdress/internal/nilcheck"
+	"github.com/readdress/readdress/internal/notes"
 	"github.com/readdress/readdress/internal/placeholder"
 )
 
@@ -136,6 +137,7 @@ func newGuard(function string, next http.Handler, check func(http.Handler) http.
 func (g *guard) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	switch {
 	case r.Method == http.MethodConnect || mayLeadAnywhere(r.URL) || !g.exempts(r):
+		notes.Edit(r, func(f *notes.Facts) { f.Checks++ })
 		g.checked.ServeHTTP(w, r)
 	case hasPathHeader(r.Header):
 		passed := *r

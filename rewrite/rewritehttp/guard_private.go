@@ -6,11 +6,13 @@ import (
 	"net/http"
 
 	"github.com/readdress/readdress/internal/httpedit"
+	"github.com/readdress/readdress/internal/notes"
 )
 
-// withPrivateResponses returns a handler whose responses no cache in front may give to another client.
+// withPrivateResponses returns the handler behind a check, whose responses no cache in front may give to another client.
 func withPrivateResponses(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		notes.Edit(r, func(f *notes.Facts) { f.Passes++ })
 		private := httpedit.NewWriter(w, privateEditor{})
 		defer private.Edit()
 		next.ServeHTTP(private, r)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/readdress/readdress/internal/httpcopy"
 	"github.com/readdress/readdress/internal/nilcheck"
+	"github.com/readdress/readdress/internal/notes"
 	"github.com/readdress/readdress/rewrite"
 )
 
@@ -54,10 +55,10 @@ func Handler(p *rewrite.Program, in *rewrite.Input, next http.Handler, more ...s
 		var c Change
 		oldPath, err := c.compute(p, rewrite.BeforeLocation, in, r)
 		if err == nil {
-			err = c.then(p, rewrite.AfterLocation)
+			err = c.then(p, rewrite.AfterLocation, r)
 		}
 		if err != nil {
-			http.Error(w, err.Error(), http.StatusBadRequest)
+			notes.Refuse(w, r, err)
 			return
 		}
 		x := new(exchange)
@@ -70,8 +71,8 @@ func Handler(p *rewrite.Program, in *rewrite.Input, next http.Handler, more ...s
 }
 
 // then adds the rules of another hook to c.
-func (c *Change) then(p *rewrite.Program, h rewrite.Hook) error {
-	result, err := p.Apply(h, &c.After, nil)
+func (c *Change) then(p *rewrite.Program, h rewrite.Hook, r *http.Request) error {
+	result, err := notes.Apply(r, p, h, &c.After)
 	c.Result = c.Result.Then(result)
 	return err
 }

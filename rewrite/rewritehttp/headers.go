@@ -4,6 +4,7 @@ package rewritehttp
 
 import (
 	"cmp"
+	"errors"
 	"io"
 	"net/http"
 	"slices"
@@ -11,6 +12,7 @@ import (
 
 	"github.com/readdress/readdress/internal/httpcopy"
 	"github.com/readdress/readdress/internal/httpedit"
+	"github.com/readdress/readdress/internal/notes"
 	"github.com/readdress/readdress/internal/vary"
 	"github.com/readdress/readdress/rewrite"
 )
@@ -90,8 +92,13 @@ func ModifyResponse(inverse func(*http.Response) rewrite.Inverse, more ...string
 	}
 }
 
+var errNoPublicURL = errors.New("rewritehttp: the backend has redirected to a page that has no public URL")
+
 // failRedirect turns res into a 502. Returning an error would let an ErrorHandler repeat a POST.
 func failRedirect(res *http.Response) {
+	if res.Request != nil {
+		notes.Fail(res.Request, errNoPublicURL)
+	}
 	httpedit.DescribeNoPublicURL(res.Header)
 	res.StatusCode, res.Status = http.StatusBadGateway, "502 Bad Gateway"
 	res.ContentLength, res.Trailer = int64(len(httpedit.NoPublicURL)), nil

@@ -7,6 +7,7 @@ import (
 	"github.com/readdress/readdress/internal/httpcopy"
 	"github.com/readdress/readdress/internal/inspect"
 	"github.com/readdress/readdress/internal/inspect/inrewrite"
+	"github.com/readdress/readdress/internal/notes"
 	"github.com/readdress/readdress/rewrite"
 )
 
@@ -43,7 +44,7 @@ func Middleware(p *rewrite.Program, h rewrite.Hook, in *rewrite.Input, next http
 		var c Change
 		oldPath, err := c.compute(p, h, in, r)
 		if err != nil {
-			http.Error(w, err.Error(), http.StatusBadRequest)
+			notes.Refuse(w, r, err)
 			return
 		}
 		rec := &httpcopy.Record{Program: p, Hook: h}
@@ -61,12 +62,13 @@ func Middleware(p *rewrite.Program, h rewrite.Hook, in *rewrite.Input, next http
 // An error matches [rewrite.ErrRefused] and leaves r unchanged; respond with
 // 400 Bad Request.
 //
-// Rewrite records nothing in the request's context, which [SetUpstream],
+// Rewrite records no inverse in the request's context, which [SetUpstream],
 // [SetForwarded], [Inverse] and the Forward rules of [NewProxy] rely on. Use Middleware
 // in front of an httputil.ReverseProxy.
 func Rewrite(p *rewrite.Program, h rewrite.Hook, in *rewrite.Input, r *http.Request) (c Change, err error) {
 	oldPath, err := c.compute(p, h, in, r)
 	if err != nil {
+		notes.Fail(r, err)
 		return Change{}, err
 	}
 	httpcopy.SetURL(r, &c.After, oldPath)
@@ -98,7 +100,7 @@ func (c *Change) compute(p *rewrite.Program, h rewrite.Hook, in *rewrite.Input, 
 		return "", err
 	}
 	c.After = c.Before
-	c.Result, err = p.Apply(h, &c.After, nil)
+	c.Result, err = notes.Apply(r, p, h, &c.After)
 	return oldPath, err
 }
 

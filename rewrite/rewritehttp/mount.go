@@ -12,6 +12,7 @@ import (
 
 	"github.com/readdress/readdress/internal/httpcopy"
 	"github.com/readdress/readdress/internal/nilcheck"
+	"github.com/readdress/readdress/internal/notes"
 	"github.com/readdress/readdress/internal/slip"
 	"github.com/readdress/readdress/rewrite"
 )
@@ -94,7 +95,7 @@ func (m *mount) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	var c Change
 	oldPath, err := c.compute(m.program, rewrite.AfterLocation, nil, r)
 	if err != nil {
-		http.Error(w, err.Error(), http.StatusBadRequest)
+		notes.Refuse(w, r, err)
 		return
 	}
 	cut, _, _ := c.Result.Splice()

@@ -61,7 +61,7 @@ import (
 //   - 504 for a timeout.
 //   - 502 for anything else.
 //
-// Only the last two are logged, to the proxy's ErrorLog and without the query.
+// Only the last two are logged, to the proxy's ErrorLog and without the query. Package observehttp gets the cause of each.
 //
 // [choose a handler]: https://github.com/readdress/readdress/blob/main/docs/proxies.md#choose-a-handler
 // [the recipes]: https://github.com/readdress/readdress/blob/main/docs/proxy-settings.md

@@ -12,11 +12,9 @@ import (
 	"net/url"
 
 	"github.com/readdress/readdress/internal/httpcopy"
+	"github.com/readdress/readdress/internal/notes"
 	"github.com/readdress/readdress/rewrite"
 )
-
-// statusClientLeft is nginx's status for that. Writing none would show up as 200 in logs and metrics.
-const statusClientLeft = 499
 
 // makeUnsendable keeps a refused request from its upstream. A Rewrite function cannot return an error,
 // and the caller may have replaced the transport.
@@ -25,29 +23,20 @@ const statusClientLeft = 499
 // host. In case another transport ignores the context, nothing can listen on that port, and net/http
 // writes no target with a control byte, even to another address.
 func makeUnsendable(out *http.Request, refusal error) {
+	notes.Fail(out, refusal)
 	ctx, cancel := context.WithCancelCause(out.Context())
 	cancel(refusal)
 	*out = *out.WithContext(ctx)
 	out.URL = &url.URL{Scheme: "http", Host: "127.0.0.1:0", Opaque: "\x00"}
 }
 
-// refusalOf returns what makeUnsendable was given for r, or nil. r may be nil.
-func refusalOf(r *http.Request) error {
-	if r == nil || r.Context().Err() == nil {
-		return nil
-	}
-	if cause := context.Cause(r.Context()); errors.Is(cause, rewrite.ErrRefused) {
-		return cause
-	}
-	return nil
-}
-
-// unlessRefused discards what a transport such as a cache has answered to a refused request.
+// unlessRefused discards what a transport such as a cache has answered to a refused request, and notes any other response.
 func unlessRefused(modify func(*http.Response) error) func(*http.Response) error {
 	return func(res *http.Response) error {
-		if refusal := refusalOf(res.Request); refusal != nil {
+		if refusal := httpcopy.RefusalOf(res.Request); refusal != nil {
 			return refusal
 		}
+		notes.Answered(res)
 		return modify(res)
 	}
 }
@@ -62,13 +51,12 @@ func answerError(proxy *httputil.ReverseProxy, w http.ResponseWriter, r *http.Re
 	if proxy.Director != nil && proxy.Rewrite != nil {
 		err = errDirector
 	}
+	err = cmp.Or(httpcopy.CheckUpgrade(r.Header), err)
+	notes.Fail(r, err)
 	status := statusOfError(r, err)
 	if status >= http.StatusInternalServerError {
-		if withURL, ok := errors.AsType[*url.Error](err); ok { // a transport that uses a Client would show the query
-			err = withURL.Err
-		}
 		sent := url.URL{Scheme: r.URL.Scheme, Host: r.URL.Host, Path: r.URL.Path, RawPath: r.URL.RawPath}
-		cmp.Or(proxy.ErrorLog, log.Default()).Printf("rewritehttp: %d for %s %.256q: %v", status, r.Method, sent.String(), err)
+		cmp.Or(proxy.ErrorLog, log.Default()).Printf("rewritehttp: %d for %s %.256q: %v", status, r.Method, sent.String(), httpcopy.WithoutURL(err))
 	}
 	http.Error(w, cmp.Or(http.StatusText(status), "Client Closed Request"), status)
 }
@@ -77,12 +65,12 @@ func answerError(proxy *httputil.ReverseProxy, w http.ResponseWriter, r *http.Re
 func statusOfError(r *http.Request, err error) int {
 	_, isTooLarge := errors.AsType[*http.MaxBytesError](err)
 	switch ended := r.Context().Err(); {
-	case errors.Is(err, rewrite.ErrRefused), refusalOf(r) != nil, httpcopy.CheckUpgrade(r.Header) != nil:
+	case errors.Is(err, rewrite.ErrRefused), httpcopy.RefusalOf(r) != nil:
 		return http.StatusBadRequest
 	case isTooLarge:
 		return http.StatusRequestEntityTooLarge
 	case ended == context.Canceled:
-		return statusClientLeft
+		return httpcopy.StatusClientLeft
 	case ended == context.DeadlineExceeded, httpcopy.IsTimeout(err):
 		return http.StatusGatewayTimeout
 	}

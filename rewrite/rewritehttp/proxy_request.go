@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/readdress/readdress/internal/httpcopy"
+	"github.com/readdress/readdress/internal/notes"
 	"github.com/readdress/readdress/rewrite"
 )
 
@@ -25,6 +26,7 @@ func prepare(pr *httputil.ProxyRequest, target *url.URL) {
 	replaceForwarded(pr)
 	secureConnection(pr)
 	wrapBody(pr)
+	*pr.Out = *pr.Out.WithContext(notes.Begin(pr.Out, "", pr.Out.URL))
 }
 
 // prepareURL gives pr.Out the URL that the backend gets. An error is a refusal.

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/readdress/readdress/internal/httpcopy"
+	"github.com/readdress/readdress/internal/notes"
 )
 
 // NewProxyTransport returns a new transport with the settings that a reverse proxy needs:
@@ -70,7 +71,7 @@ type ProxyTransport struct{ *http.Transport }
 func (t *ProxyTransport) Clone() *ProxyTransport { return &ProxyTransport{t.Transport.Clone()} }
 
 // RoundTrip implements [http.RoundTripper].
-func (t *ProxyTransport) RoundTrip(r *http.Request) (*http.Response, error) {
+func (t *ProxyTransport) RoundTrip(r *http.Request) (res *http.Response, err error) {
 	isOfProxy := r.RequestURI != "" || httpcopy.ProxiedOf(r) != nil // a Client refuses a request that has RequestURI
 	if !isOfProxy {
 		return t.Transport.RoundTrip(r)
@@ -79,7 +80,12 @@ func (t *ProxyTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 		if r.Body != nil {
 			r.Body.Close()
 		}
+		notes.Fail(r, errRivalSpellings)
 		return nil, errRivalSpellings
+	}
+	if httpcopy.RefusalOf(r) == nil {
+		observed := notes.Begin(r, "", r.URL)
+		defer func() { notes.End(observed, r.URL, res, err) }()
 	}
 	if login := httpcopy.LoginOf(r.Header); login != httpcopy.NoLogin {
 		return t.forwardLogin(r, login)

@@ -6,6 +6,7 @@ import (
 	"net/http"
 
 	"github.com/readdress/readdress/internal/httpcopy"
+	"github.com/readdress/readdress/internal/notes"
 	"github.com/readdress/readdress/rewrite"
 )
 
@@ -49,6 +50,7 @@ func (t *transport) RoundTrip(r *http.Request) (*http.Response, error) {
 		if r.Body != nil {
 			r.Body.Close()
 		}
+		notes.Fail(r, err)
 		return nil, err
 	}
 	return t.next.RoundTrip(rewritten)
@@ -68,7 +70,7 @@ func withForwardRules(p *rewrite.Program, r *http.Request) (*http.Request, error
 		return nil, err
 	}
 	u := before
-	result, err := p.Apply(rewrite.Forward, &u, nil)
+	result, err := notes.Apply(r, p, rewrite.Forward, &u)
 	if err != nil {
 		return nil, err
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/readdress/readdress/internal/httpcopy"
 	"github.com/readdress/readdress/internal/httpedit"
 	"github.com/readdress/readdress/internal/nilcheck"
+	"github.com/readdress/readdress/internal/notes"
 	"github.com/readdress/readdress/internal/token"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritehttp"
@@ -109,7 +110,7 @@ func NewHandler(opts *Options, routes ...route.Route[http.Handler]) (http.Handle
 	}
 	set, err := newRouteSet(routes, opts.Table)
 	if err != nil {
-		return statusHandler(http.StatusInternalServerError), err
+		return unusable(err), err
 	}
 	h := &handler{routes: set, notFound: http.NotFoundHandler()}
 	h.readsHeaders = slices.ContainsFunc(routes, func(r route.Route[http.Handler]) bool { return len(r.When.Headers)+len(r.When.Cookies) > 0 })
@@ -135,13 +136,13 @@ func (h *handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	r.Pattern = ""
 	u, err := rewritehttp.URL(r)
 	if err != nil {
-		refuse(w, err)
+		notes.Refuse(w, r, err)
 		return
 	}
 	oldPath, oldQuery := u.Path, u.RawQuery
 	err = h.input.Clean(&u, nil)
 	if err != nil {
-		refuse(w, err)
+		notes.Refuse(w, r, err)
 		return
 	}
 	if h.readsScheme {
@@ -154,7 +155,7 @@ func (h *handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		w = varying
 	}
 	if err != nil {
-		refuse(w, err)
+		notes.Refuse(w, r, err)
 		return
 	}
 	if u.Path == oldPath && u.RawQuery == oldQuery && r.URL.Path != "" { // an empty path has been read as "/"
@@ -228,21 +229,20 @@ func (h *handler) chooseForMiss(u *rewrite.URL, request route.Request, otherMeth
 	return h.notFound, nil
 }
 
-func refuse(w http.ResponseWriter, err error) { http.Error(w, err.Error(), http.StatusBadRequest) }
-
-// A statusHandler answers with its status.
-type statusHandler int
-
-func (status statusHandler) ServeHTTP(w http.ResponseWriter, _ *http.Request) {
-	http.Error(w, http.StatusText(int(status)), int(status))
+// unusable is the handler for routes that have an error.
+func unusable(err error) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		notes.Fail(r, err)
+		http.Error(w, http.StatusText(http.StatusInternalServerError), http.StatusInternalServerError)
+	})
 }
 
 // allowOnly answers 405. It is the value of the Allow header.
 type allowOnly string
 
-func (methods allowOnly) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+func (methods allowOnly) ServeHTTP(w http.ResponseWriter, _ *http.Request) {
 	w.Header().Set("Allow", string(methods))
-	statusHandler(http.StatusMethodNotAllowed).ServeHTTP(w, r)
+	http.Error(w, http.StatusText(http.StatusMethodNotAllowed), http.StatusMethodNotAllowed)
 }
 
 // redirectTo sends the client to another escaped path.

@@ -17,6 +17,7 @@ import (
 	"net/http"
 
 	"github.com/readdress/readdress/internal/httpcopy"
+	"github.com/readdress/readdress/internal/notes"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritehttp"
 	"github.com/readdress/readdress/route"
@@ -85,8 +86,13 @@ func Route[T any](t *route.Table[T], rules func(T) *rewrite.Program, in *rewrite
 // usually costs one more. Other routes do not pay for that.
 func RouteWithPattern[T any](
 	t *route.Table[T], rules func(T) *rewrite.Program, pattern func(T) route.Pattern, in *rewrite.Input, r *http.Request,
-) (T, *http.Request, error) {
+) (_ T, _ *http.Request, err error) {
 	var none T
+	defer func() {
+		if err != nil && err != route.ErrNoRoute { // after a miss, the caller may try another handler
+			notes.Fail(r, err)
+		}
+	}()
 	client, err := rewritehttp.URL(r)
 	if err != nil {
 		return none, nil, err
@@ -98,8 +104,17 @@ func RouteWithPattern[T any](
 	u.Scheme = schemeOfClient(r, &client)
 	routed := u
 	watched := watch(r)
-	value, result, err := t.Route(&u, watched, rules, nil)
+	first := notes.Run{Hook: rewrite.BeforeLocation, Input: u}
+	value, result, err := t.Route(&u, watched, func(matched T) *rewrite.Program {
+		if rules != nil {
+			first.Program = rules(matched)
+		}
+		return first.Program
+	}, nil)
 	asked := watched.finish()
+	if first.Program != nil && (err != nil || result.Changed() != 0) {
+		notes.Edit(r, first.AddTo)
+	}
 	if err != nil {
 		return none, nil, err
 	}
@@ -111,7 +126,7 @@ func RouteWithPattern[T any](
 	var program *rewrite.Program
 	if rules != nil {
 		program = rules(value)
-		after, err := program.Apply(rewrite.AfterLocation, &u, nil)
+		after, err := notes.Apply(r, program, rewrite.AfterLocation, &u)
 		if err != nil {
 			return none, nil, err
 		}

@@ -9,11 +9,11 @@ import (
 	"net/http"
 	"net/http/httptrace"
 	"net/http/httputil"
-	"net/url"
 	"sync/atomic"
 	"time"
 
 	"github.com/readdress/readdress/internal/httpcopy"
+	"github.com/readdress/readdress/internal/notes"
 	"github.com/readdress/readdress/rewrite"
 )
 
@@ -46,7 +46,8 @@ func (r request) send(w http.ResponseWriter, t turn) {
 	a := &attempt{request: r, server: t.server, proxy: *t.server.proxy, began: time.Now(), answers: t.server.silence.answers.Load()}
 	a.proxy.ModifyResponse, a.proxy.ErrorHandler = a.receive, a.fail
 	a.trace.GetConn, a.trace.GotConn = a.getConn, a.gotConn
-	a.in = *r.original.WithContext(httptrace.WithClientTrace(r.original.Context(), &a.trace))
+	ctx := notes.Begin(r.original, t.server.version, nil)
+	a.in = *r.original.WithContext(httptrace.WithClientTrace(ctx, &a.trace))
 	if r.body != nil {
 		a.in.Body = r.body
 	}
@@ -71,6 +72,7 @@ func (a *attempt) gotConn(httptrace.GotConnInfo) {
 // receive is the ModifyResponse of the attempt.
 func (a *attempt) receive(res *http.Response) error {
 	a.hasResponse = true
+	notes.Answered(res)
 	a.server.noteAnswer(res.StatusCode)
 	if a.body != nil {
 		a.body.isAnswered.Store(true)
@@ -85,6 +87,7 @@ func (a *attempt) receive(res *http.Response) error {
 // body when it returns. That attempt starts from the original request, since out is already rewritten.
 func (a *attempt) fail(w http.ResponseWriter, out *http.Request, failure error) {
 	failure = cmp.Or(httpcopy.CheckUpgrade(out.Header), failure)
+	notes.Fail(out, failure)
 	_, isTooLarge := errors.AsType[*http.MaxBytesError](failure)
 	isRefused := isTooLarge || errors.Is(failure, rewrite.ErrRefused) || a.body != nil && a.body.isBroken.Load()
 	if isRefused && a.isFirstOwed.Load() && !a.hasServedOthers() { // the server has had no chance to answer
@@ -94,7 +97,7 @@ func (a *attempt) fail(w http.ResponseWriter, out *http.Request, failure error) 
 	isOver := a.hasResponse || isRefused || out.Context().Err() != nil
 	isUnreachable := a.isDialing.Load() && (!isOver || time.Since(a.began) >= slowDial)
 	if isUnreachable {
-		a.server.noteUnreachable(withoutURL(failure))
+		a.server.noteUnreachable(httpcopy.WithoutURL(failure))
 	}
 	if isOver {
 		a.answer(w, out, failure)
@@ -107,7 +110,7 @@ func (a *attempt) fail(w http.ResponseWriter, out *http.Request, failure error) 
 		return
 	}
 	if !isLogged {
-		a.server.logf("splithttp: trying another server, because %v has failed: %v", a.server, withoutURL(failure))
+		a.server.logf("splithttp: trying another server, because %v has failed: %v", a.server, httpcopy.WithoutURL(failure))
 	}
 	a.send(w, next)
 }
@@ -119,7 +122,7 @@ func (a *attempt) noteSilence(out *http.Request, failure error) (isLogged bool) 
 		return false
 	}
 	a.server.silence.beginNow()
-	return a.server.reportSilence(withoutURL(failure))
+	return a.server.reportSilence(httpcopy.WithoutURL(failure))
 }
 
 func (a *attempt) hasServedOthers() bool { return a.server.silence.answers.Load() != a.answers }
@@ -169,16 +172,8 @@ func (a *attempt) answer(w http.ResponseWriter, out *http.Request, failure error
 		w.WriteHeader(http.StatusBadRequest)
 		return
 	}
-	a.server.logf("http: proxy error: %v", withoutURL(failure))
+	a.server.logf("http: proxy error: %v", httpcopy.WithoutURL(failure))
 	w.WriteHeader(http.StatusBadGateway)
-}
-
-// withoutURL keeps the query out of the log, where a transport that uses an http.Client would put it.
-func withoutURL(failure error) error {
-	if withURL, ok := errors.AsType[*url.Error](failure); ok {
-		return withURL.Err
-	}
-	return failure
 }
 
 // A keptBody stays open as long as another server can get it, although a transport closes it after a failed dial.

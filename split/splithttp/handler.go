@@ -7,6 +7,7 @@ package splithttp
 import (
 	"bufio"
 	"cmp"
+	"errors"
 	"fmt"
 	"net"
 	"net/http"
@@ -16,6 +17,7 @@ import (
 
 	"github.com/readdress/readdress/internal/httpedit"
 	"github.com/readdress/readdress/internal/inspect/insplit"
+	"github.com/readdress/readdress/internal/notes"
 	"github.com/readdress/readdress/split"
 )
 
@@ -82,8 +84,9 @@ func Handler(picker *split.Picker, userOf func(*http.Request) string, versions .
 		if at := slices.Index(proxies, nil); at >= 0 {
 			panic(fmt.Sprintf("splithttp: Handler: server %d of version %d is nil: leave it out of the list", at, i))
 		}
+		p.versions[i].name = cmp.Or(names[i], strconv.Itoa(i))
 		if validity[i] {
-			p.versions[i].setServers(cmp.Or(names[i], strconv.Itoa(i)), proxies)
+			p.versions[i].setServers(proxies)
 		}
 	}
 	return p
@@ -104,12 +107,12 @@ func (p *pool) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	var err error
 	req.version, err = p.picker.PickHash(req.user)
 	if err != nil {
-		http.Error(w, http.StatusText(http.StatusInternalServerError), http.StatusInternalServerError)
+		req.turnDown(w, http.StatusInternalServerError, err)
 		return
 	}
 	first := req.nextTurn()
 	if first.server == nil {
-		http.Error(w, http.StatusText(http.StatusBadGateway), http.StatusBadGateway)
+		req.turnDown(w, http.StatusBadGateway, errNoServer)
 		return
 	}
 	if r.ContentLength != 0 && r.Body != nil {
@@ -136,10 +139,21 @@ type request struct {
 	original *http.Request
 	body     *keptBody // nil if it has none
 	user     uint64    // the hash of the user's ID, or 0
-	version  int       // the one that was picked first
+	version  int       // the one that was picked first, or -1
 
 	tried     map[*server]bool // the servers that have failed
 	receivers int              // how many of those may have received the request
+}
+
+var errNoServer = errors.New("splithttp: no version that may get the request has a server")
+
+// turnDown answers a request that goes to no server.
+func (r *request) turnDown(w http.ResponseWriter, status int, cause error) {
+	if r.version >= 0 {
+		notes.Edit(r.original, func(f *notes.Facts) { f.Version = r.pool.versions[r.version].name })
+	}
+	notes.Fail(r.original, cause)
+	http.Error(w, http.StatusText(status), status)
 }
 
 // nextTurn chooses a server that has not been tried. The turn has none if none is left.

@@ -18,6 +18,7 @@ const pauseLength = time.Second
 
 // A version is the servers behind one backend of the picker.
 type version struct {
+	name    string
 	servers []server
 	turns   atomic.Uint64
 	// The turns of servers that are passed over have their own counter. Giving them to the next in line
@@ -25,10 +26,10 @@ type version struct {
 	spareTurns atomic.Uint64
 }
 
-func (v *version) setServers(name string, proxies []*httputil.ReverseProxy) {
+func (v *version) setServers(proxies []*httputil.ReverseProxy) {
 	v.servers = make([]server, len(proxies))
 	for i, proxy := range proxies {
-		v.servers[i] = server{proxy: proxy, name: fmt.Sprintf("server %d of version %q", i, name), silence: silence{epoch: time.Now()}}
+		v.servers[i] = server{proxy: proxy, version: v.name, index: i, silence: silence{epoch: time.Now()}}
 	}
 	v.turns.Store(uint64(rand.Uint32())) // so that the first server is not favored if handlers are often replaced
 	v.spareTurns.Store(uint64(rand.Uint32()))
@@ -97,7 +98,8 @@ type server struct {
 	silence      silence
 	errorsInARow atomic.Int64 // how many of its latest answers were a 5xx
 
-	name       string
+	version    string
+	index      int          // among the servers of its version
 	address    atomic.Value // the string that its transport has last dialed, which unlike a URL no client can choose
 	isReported atomic.Bool  // as paused or silent, and not yet as back
 }
@@ -174,7 +176,7 @@ func (s *server) reportSilence(cause any) (isNews bool) {
 }
 
 func (s *server) String() string {
-	return fmt.Sprint(s.name, " at ", cmp.Or(s.address.Load(), "an unknown address"))
+	return fmt.Sprintf("server %d of version %q at %v", s.index, s.version, cmp.Or(s.address.Load(), "an unknown address"))
 }
 
 func (s *server) logf(format string, args ...any) {

@@ -121,6 +121,17 @@ var importRules = []importRule{
 		fix:    "this package only copies requests: leave the rest to rewritehttp and routehttp",
 	},
 	{
+		pkg:    "internal/notes",
+		module: []string{"rewrite", "internal/httpcopy"},
+		deny:   []string{"log/...", "os/..."},
+		fix:    "this package only keeps notes: report them in observehttp",
+	},
+	{
+		pkg:    "observehttp",
+		module: []string{"internal/httpcopy", "internal/httpedit", "internal/inspect/inrewrite", "internal/nilcheck", "internal/notes", "rewrite"},
+		fix:    "observehttp knows no handler: let that leave a note through internal/notes",
+	},
+	{
 		pkg:    "internal/httpedit",
 		module: []string{"internal/vary"},
 		deny:   []string{"log/...", "os/..."},
@@ -159,14 +170,14 @@ var importRules = []importRule{
 	},
 	{
 		pkg:    "rewrite/redirect/redirecthttp",
-		module: []string{"internal/httpcopy", "internal/httpedit", "internal/inspect/inredirect", "rewrite", "rewrite/redirect", "rewrite/rewritehttp"},
+		module: []string{"internal/httpcopy", "internal/httpedit", "internal/inspect/inredirect", "internal/notes", "rewrite", "rewrite/redirect", "rewrite/rewritehttp"},
 		fix:    "this adapter only writes the answer of a list: decide in rewrite/redirect",
 	},
 	{
 		pkg: "rewrite/rewritehttp",
 		module: []string{"internal/token",
 			"internal/escape", "internal/hostname", "internal/httpcopy", "internal/httpedit", "internal/inspect", "internal/inspect/inrewrite",
-			"internal/nilcheck", "internal/placeholder", "internal/slip", "internal/vary", "rewrite",
+			"internal/nilcheck", "internal/notes", "internal/placeholder", "internal/slip", "internal/vary", "rewrite",
 		},
 		fix: "the net/http adapter knows rewrite and the standard library only",
 	},
@@ -203,7 +214,7 @@ var importRules = []importRule{
 	},
 	{
 		pkg:    "route/routehttp",
-		module: []string{"internal/escape", "internal/httpcopy", "internal/httpedit", "internal/inspect", "internal/inspect/inroute", "internal/nilcheck", "internal/token", "rewrite", "rewrite/rewritehttp", "route"},
+		module: []string{"internal/escape", "internal/httpcopy", "internal/httpedit", "internal/inspect", "internal/inspect/inroute", "internal/nilcheck", "internal/notes", "internal/token", "rewrite", "rewrite/rewritehttp", "route"},
 		deny:   []string{"log/...", "os/..."},
 		fix:    "routehttp only routes and rewrites a request: leave picking, proxying and logging to the caller",
 	},

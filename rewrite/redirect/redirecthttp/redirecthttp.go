@@ -7,6 +7,7 @@ import (
 	"github.com/readdress/readdress/internal/httpcopy"
 	"github.com/readdress/readdress/internal/httpedit"
 	"github.com/readdress/readdress/internal/inspect/inredirect"
+	"github.com/readdress/readdress/internal/notes"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/redirect"
 	"github.com/readdress/readdress/rewrite/rewritehttp"
@@ -47,9 +48,12 @@ func (h *handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		defer varying.Edit()
 		w = varying
 	}
+	if answer.Rule >= 0 {
+		notes.Edit(r, func(f *notes.Facts) { f.Redirect = answer.Rule })
+	}
 	switch {
 	case err != nil:
-		http.Error(w, err.Error(), http.StatusBadRequest)
+		notes.Refuse(w, r, err)
 	case answer.Status == 0:
 		h.next.ServeHTTP(w, r)
 	case answer.Location != "":

@@ -1,0 +1,67 @@
+//go:build !race
+
+package observehttp_test
+
+import (
+	"io"
+	"log/slog"
+	"net/http"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+
+	"github.com/readdress/readdress/observehttp"
+	"github.com/readdress/readdress/rewrite/rewritehttp"
+)
+
+type discardingWriter http.Header
+
+func (w discardingWriter) Header() http.Header       { return http.Header(w) }
+func (discardingWriter) Write(b []byte) (int, error) { return len(b), nil }
+func (discardingWriter) WriteHeader(int)             {}
+
+// A setUp is a handler, with the allocations that a Handler adds to it.
+type setUp struct {
+	name  string
+	next  http.Handler
+	added float64
+}
+
+func setUps(t testing.TB) []setUp {
+	return []setUp{
+		{"handler", nothing, 2},
+		{"mount", rewritehttp.Mount("/app", nothing), 4},
+		{"pool", rewritehttp.Mount("/app", poolOf(t, stable, proxyTo("web", inMemory))), 11},
+	}
+}
+
+func ignore(*http.Request, observehttp.Record) {}
+
+// The other packages count the allocations of a request that nobody observes.
+func TestAllocationsOfAnObservedRequest(t *testing.T) {
+	count := func(h http.Handler) float64 {
+		w, r := discardingWriter{}, get("/app/cart")
+		return testing.AllocsPerRun(100, func() { h.ServeHTTP(w, r) })
+	}
+	for _, s := range setUps(t) {
+		assert.Equal(t, s.added, count(observehttp.Handler(s.next, ignore))-count(s.next), s.name)
+	}
+}
+
+func BenchmarkHandler(b *testing.B) {
+	toJSON := observehttp.Log(slog.New(slog.NewJSONHandler(io.Discard, nil)))
+	for _, s := range setUps(b) {
+		run := func(name string, h http.Handler) {
+			b.Run(s.name+"/"+name, func(b *testing.B) {
+				w, r := discardingWriter{}, get("/app/cart?page=2")
+				b.ReportAllocs()
+				for b.Loop() {
+					h.ServeHTTP(w, r)
+				}
+			})
+		}
+		run("unobserved", s.next)
+		run("observed", observehttp.Handler(s.next, ignore))
+		run("logged", observehttp.Handler(s.next, toJSON))
+	}
+}

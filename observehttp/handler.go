@@ -1,0 +1,138 @@
+// Package observehttp reports what has happened to each request, for access logs and metrics:
+//
+//	handler = observehttp.Handler(handler, observehttp.Log(nil), measure)
+//
+// The handlers of rewritehttp, redirecthttp, routehttp and splithttp need no setting for that. Inside a
+// [Handler], they note which rule has applied, which server has answered, and why they have refused a request.
+// [The manual] has the keys of the log, and functions for Prometheus and OpenTelemetry.
+//
+// [The manual]: https://github.com/readdress/readdress/blob/main/docs/observing.md
+package observehttp
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/readdress/readdress/internal/httpcopy"
+	"github.com/readdress/readdress/internal/nilcheck"
+	"github.com/readdress/readdress/internal/notes"
+)
+
+// Handler returns a handler that passes a copy of each request to next, and then calls each function in done once,
+// in their order. They get the request that the Handler was given, and its [Record]. Read the URL from the Record,
+// because rules may have changed that of the request in place.
+//
+// The functions run before the server finishes the response, so they have to be quick, and safe for concurrent
+// use. They also run after a panic of next or of one another, which then goes on.
+//
+// Put the Handler around all routers, guards and mounts, so that it sees the client's URL and every refusal. A
+// middleware that copies the request, as Request.WithContext does, hides the Pattern of a router behind it. A second
+// Handler directly around that router restores it, and needs no functions. Tracing, such as otelhttp, goes outside.
+//
+// next gets a writer that supports [http.ResponseController], [http.Flusher], [http.Hijacker], [io.ReaderFrom] and
+// [http.CloseNotifier] if the underlying writer does. When next returns, the original request gets the Pattern, and
+// the temporary files of an upload are removed.
+//
+// Handler panics if next or one of the functions is nil.
+func Handler(next http.Handler, done ...func(*http.Request, Record)) http.Handler {
+	if nilcheck.IsNil(next) {
+		panic("observehttp: Handler: the handler is nil: pass the one to observe, such as a router")
+	}
+	if at := slices.IndexFunc(done, func(f func(*http.Request, Record)) bool { return f == nil }); at >= 0 {
+		panic(fmt.Sprintf("observehttp: Handler: function %d is nil: leave it out, or pass Log(nil) for the default logger", at))
+	}
+	done = slices.Clone(done)
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		x := &exchange{url: *r.URL, writer: writer{ResponseWriter: w}, start: time.Now()}
+		x.request = *r.WithContext(x.notes.Open(r.Context()))
+		if r.Body != nil && r.Body != http.NoBody {
+			x.body.ReadCloser, x.request.Body = r.Body, &x.body
+		}
+		defer x.finish(r, done)
+		next.ServeHTTP(&x.writer, &x.request)
+	})
+}
+
+// An exchange has the state of one request, in one allocation.
+type exchange struct {
+	notes   notes.Notes
+	request http.Request // the copy
+	url     url.URL      // the client's, which the copy does not use
+	body    countedBody
+	writer  writer
+	start   time.Time
+}
+
+func (x *exchange) finish(r *http.Request, done []func(*http.Request, Record)) {
+	failure := recover()
+	if failure != nil {
+		defer panic(failure) // the stack still shows where it began
+	}
+	rec := Record{URL: &x.url, Pattern: x.request.Pattern, BytesIn: x.body.count.Load(), Start: x.start, Duration: time.Since(x.start)}
+	x.notes.Read(rec.addFacts)
+	rec.addOutcome(r, &x.writer, failure)
+	httpcopy.Release(&x.request, r, r.MultipartForm)
+	if r.Pattern != rec.Pattern {
+		r.Pattern = rec.Pattern
+	}
+	notes.Edit(r, func(f *notes.Facts) { f.Pattern = cmp.Or(rec.Pattern, f.Pattern) })
+	report(done, r, rec)
+}
+
+// report calls the later functions even if the first one panics.
+func report(done []func(*http.Request, Record), r *http.Request, rec Record) {
+	if len(done) > 0 {
+		defer report(done[1:], r, rec)
+		done[0](r, rec)
+	}
+}
+
+func (rec *Record) addFacts(f *notes.Facts) {
+	rec.Redirect, rec.Checked, rec.Denied = f.Redirect, f.Checks > 0, f.Checks > f.Passes
+	rec.Version, rec.Err, rec.runs = f.Version, f.Err, slices.Clone(f.Runs)
+	for _, t := range f.Tries {
+		if t.URL != nil {
+			ended := cmp.Or(t.Ended, time.Now())
+			rec.Attempts = append(rec.Attempts, Attempt{t.Version, t.URL, t.Status, ended.Sub(t.Began), t.Err})
+			rec.Endpoint = t.URL.Host
+		}
+	}
+	// The Pattern of a Handler further in counts, unless it has come back in the request too, perhaps with a Mount's prefix.
+	if _, path, _ := strings.Cut(f.Pattern, "/"); f.Pattern != "" && !strings.HasSuffix(rec.Pattern, "/"+path) {
+		rec.Pattern = f.Pattern
+	}
+}
+
+// addOutcome describes the response to r, whose handler has panicked with failure, unless that is nil.
+func (rec *Record) addOutcome(r *http.Request, w *writer, failure any) {
+	// The server also cancels the context if a write fails by its own WriteTimeout.
+	hasLeft := r.Context().Err() == context.Canceled && !httpcopy.IsTimeout(w.err)
+	switch rec.Status = cmp.Or(w.status, http.StatusOK); {
+	case w.status == 0 && hasLeft:
+		rec.Status = httpcopy.StatusClientLeft
+	case w.status == 0 && failure != nil:
+		rec.Status = http.StatusInternalServerError
+	}
+	switch {
+	case failure != nil && failure != http.ErrAbortHandler:
+		rec.Err = fmt.Errorf("observehttp: the handler has panicked with %v: %w", failure, http.ErrAbortHandler)
+	case hasLeft && (failure != nil || w.err != nil || rec.Status == httpcopy.StatusClientLeft):
+		rec.Err = context.Canceled
+	case w.err != nil:
+		rec.Err = fmt.Errorf("observehttp: the response could not be written: %w: %w", w.err, http.ErrAbortHandler)
+	case failure != nil: // as in a proxy whose backend has hung up
+		rec.Err = fmt.Errorf("observehttp: the response has broken off: %w", http.ErrAbortHandler)
+	}
+	if r.Method != http.MethodHead { // for which the server discards the body
+		rec.BytesOut = w.count
+	}
+	if r.Method == http.MethodConnect && rec.Status == http.StatusTemporaryRedirect {
+		rec.Pattern = "" // a ServeMux has put the client's path there, which is not safe as a label
+	}
+}
