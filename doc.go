@@ -38,9 +38,11 @@
 //     listed ones through your middleware, such as a login.
 //   - [github.com/readdress/readdress/route/routehttp.NewHandler] serves a set of routes.
 //   - [github.com/readdress/readdress/rewrite/redirect/redirecthttp.Handler] serves a list of redirects.
+//   - [github.com/readdress/readdress/split/splithttp.Handler] shares requests among servers, with failover.
+//   - [github.com/readdress/readdress/observehttp.Handler] reports each request to an access log or to metrics.
 //
-// In these adapters, only NewProxy and the transports of rewritehttp open connections,
-// start timers or log.
+// In these adapters, only NewProxy, the transports of rewritehttp, splithttp and observehttp open connections,
+// read the clock or log.
 //
 // To keep rules, routes or other settings in a YAML file, read it with
 // [github.com/readdress/readdress/rewrite/rewriteyaml.Unmarshal].

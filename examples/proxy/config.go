@@ -38,6 +38,8 @@ type service struct {
 
 func (s *service) rules() *rewrite.Program { return s.program }
 
+func (s *service) pattern() route.Pattern { return s.Pattern }
+
 // A pool serves the requests of a route with the servers that were healthy when it was made.
 type pool struct {
 	http.Handler

@@ -9,6 +9,7 @@ import (
 	"errors"
 	"flag"
 	"log"
+	"log/slog"
 	"net"
 	"net/http"
 	"os"
@@ -19,6 +20,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/readdress/readdress/observehttp"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritehttp"
 	"github.com/readdress/readdress/route"
@@ -38,7 +40,7 @@ var (
 // maps Location and Set-Cookie back.
 func serve(w http.ResponseWriter, r *http.Request) {
 	routes := table.Load()
-	s, rewritten, err := routehttp.Route(routes, (*service).rules, &input, r)
+	s, rewritten, err := routehttp.RouteWithPattern(routes, (*service).rules, (*service).pattern, &input, r)
 	if mergingChangesRoute(routes, r, s) {
 		err = rewrite.ErrRefused
 	}
@@ -58,7 +60,7 @@ func mergingChangesRoute(routes *route.Table[*service], r *http.Request, found *
 	}
 	merging := input
 	merging.MergeSlashes = true
-	merged, _, _ := routehttp.Route(routes, (*service).rules, &merging, r)
+	merged, _, _ := routehttp.Route(routes, (*service).rules, &merging, r.WithContext(context.Background())) // unseen by the access log
 	return merged != found
 }
 
@@ -77,6 +79,7 @@ func main() {
 	address := flag.String("listen", "localhost:8080", "the `address` to listen on")
 	flag.BoolVar(&input.Strict, "strict", false, "refuse %2F and backslashes in paths")
 	flag.DurationVar(&transport.ResponseHeaderTimeout, "timeout", time.Minute, "how long to wait for the header of a response, or 0 for no limit")
+	logsAccess := flag.Bool("access-log", true, "write a line for each request to standard output")
 	flag.Parse()
 	if transport.ResponseHeaderTimeout < 0 {
 		log.Fatal("-timeout is negative: pass a duration such as 30s, or 0 for no limit")
@@ -92,12 +95,16 @@ func main() {
 	}
 	log.Printf("process %d is listening on %v", os.Getpid(), listener.Addr())
 
+	var handler http.Handler = http.HandlerFunc(serve)
+	if *logsAccess {
+		handler = observehttp.Handler(handler, observehttp.Log(slog.New(slog.NewTextHandler(os.Stdout, nil))))
+	}
 	var requests sync.WaitGroup
 	server := &http.Server{
 		Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			requests.Add(1)
 			defer requests.Done()
-			serve(w, r)
+			handler.ServeHTTP(w, r)
 		}),
 		ReadHeaderTimeout: 10 * time.Second,
 		IdleTimeout:       2 * time.Minute, // longer than most load balancers keep an idle connection

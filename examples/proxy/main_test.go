@@ -54,6 +54,10 @@ func start(t *testing.T, flags ...string) *world {
 
 	cmd := command(t, w.file)
 	cmd.Args = append(cmd.Args, flags...)
+	accessLog, err := os.Create(w.file + ".log")
+	require.NoError(t, err)
+	defer accessLog.Close()
+	cmd.Stdout = accessLog
 	stderr, err := cmd.StderrPipe()
 	require.NoError(t, err)
 	require.NoError(t, cmd.Start())
@@ -386,4 +390,23 @@ func TestAnInvalidFileStopsTheStart(t *testing.T) {
 	out, err := command(t, "missing.yaml").CombinedOutput()
 	assert.Error(t, err)
 	assert.Contains(t, string(out), "missing.yaml")
+}
+
+func TestTheAccessLogNamesTheRouteAndTheVersion(t *testing.T) {
+	for flag, want := range map[string]string{
+		"-access-log=true":  `\A.* path=/v1/cart status=200 .* route=/api version=(stable|canary) endpoint=127.0.0.1:\d+ attempts=1 .*\n\z`,
+		"-access-log=false": `\A\z`,
+	} {
+		t.Run(flag, func(t *testing.T) {
+			w := start(t, flag)
+			res, err := http.Get(w.url + "/v1/cart?token=1")
+			require.NoError(t, err)
+			res.Body.Close()
+			require.NoError(t, w.process.Signal(syscall.SIGTERM))
+			require.NoError(t, w.exited())
+			lines, err := os.ReadFile(w.file + ".log")
+			require.NoError(t, err)
+			assert.Regexp(t, want, string(lines))
+		})
+	}
 }

@@ -47,7 +47,7 @@ var proxies = []proxy{
 - backends:
   - {name: web, weight: 1, servers: [%[1]s, %[2]s, %[3]s, %[4]s, %[5]s]}
 `, func(folder, file, address string) []string {
-		return []string{filepath.Join(folder, "proxy"), "-routes", file, "-listen", address, "-timeout", "2s"}
+		return []string{filepath.Join(folder, "proxy"), "-routes", file, "-listen", address, "-timeout", "2s", "-access-log=false"}
 	}},
 	{"nginx", nginxHead + `
     upstream stable { server %[1]s; server %[2]s; keepalive 64; }

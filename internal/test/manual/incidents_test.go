@@ -22,6 +22,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/readdress/readdress/internal/test/live"
+	"github.com/readdress/readdress/internal/test/repo"
+	"github.com/readdress/readdress/observehttp"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritehttp"
 	"github.com/readdress/readdress/split"
@@ -37,12 +39,12 @@ func firstCells(t *testing.T, heading string) (spans []string) {
 	return spans
 }
 
-// rawAnswer sends a request target that no client of net/http would, and returns the body of the answer.
-func rawAnswer(t *testing.T, server *url.URL, target string) string {
+// rawAnswer sends a request that no client of net/http would, and returns the body of the answer. rest follows Host.
+func rawAnswer(t *testing.T, server *url.URL, target, rest string) string {
 	conn, err := net.Dial("tcp", server.Host)
 	require.NoError(t, err)
 	defer conn.Close()
-	fmt.Fprintf(conn, "GET %s HTTP/1.1\r\nHost: shop.example\r\n\r\n", target)
+	fmt.Fprintf(conn, "GET %s HTTP/1.1\r\nHost: shop.example\r\n%s\r\n", target, rest)
 	res, err := http.ReadResponse(bufio.NewReader(conn), nil)
 	require.NoError(t, err)
 	body, err := io.ReadAll(res.Body)
@@ -58,27 +60,41 @@ func quietTLSServer(t *testing.T) *httptest.Server {
 	return server
 }
 
-func TestTheBodiesOfA400(t *testing.T) {
+func TestTheErrorsOfA400(t *testing.T) {
 	var logged strings.Builder
-	proxyTo := func(target *url.URL) http.Handler {
+	records := make(chan observehttp.Record, 10)
+	proxyTo := func(target *url.URL) *url.URL {
 		proxy := rewritehttp.NewProxy(target)
 		proxy.ErrorLog = log.New(&logged, "", 0)
-		return proxy
+		strict := rewritehttp.Handler(nil, &rewrite.Input{Strict: true}, proxy)
+		return serving(t, observehttp.Handler(strict, func(_ *http.Request, rec observehttp.Record) { records <- rec }).ServeHTTP)
 	}
-	proxy := proxyTo(echoingTarget(t))
-	plain := serving(t, proxy.ServeHTTP)
-	strict := serving(t, rewritehttp.Handler(nil, &rewrite.Input{Strict: true}, proxy).ServeHTTP)
-	toTLS := serving(t, proxyTo(&url.URL{Scheme: "http", Host: quietTLSServer(t).Listener.Addr().String()}).ServeHTTP)
+	front := proxyTo(serving(t, func(_ http.ResponseWriter, r *http.Request) { io.Copy(io.Discard, r.Body) }))
+	incidents := [][2]string{
+		{"/a/../b", ""},
+		{"/a%2Fb", ""},
+		{"/", "Connection: X-User\r\nX-User: ann\r\n"},
+		{"/", "X-User: ann\r\nX_User: bob\r\n"},
+		{"/", "Connection: Upgrade\r\nUpgrade: é\r\n"},
+		{"/", "Transfer-Encoding: chunked\r\n\r\nno length"},
+	}
+	texts := firstCells(t, "The proxy answers 400")
+	require.Len(t, texts, len(incidents))
+	for i, incident := range incidents {
+		rawAnswer(t, front, incident[0], incident[1])
+		assert.ErrorContains(t, (<-records).Err, texts[i])
+	}
+	rawAnswer(t, front, "/a/..;/b", "")
+	assert.ErrorContains(t, (<-records).Err, texts[0])
 
-	assert.Equal(t, firstCells(t, "The proxy answers 400"), []string{
-		rawAnswer(t, strict, "/a/../b"),
-		rawAnswer(t, strict, "/a%2Fb"),
-		rawAnswer(t, plain, "/a/../b"),
-		rawAnswer(t, plain, "/a b"),
-		rawAnswer(t, toTLS, "/"),
-	})
-	assert.Equal(t, rawAnswer(t, strict, "/a/../b"), rawAnswer(t, strict, "/a/..;/b"))
-	assert.Equal(t, rawAnswer(t, plain, "/a b"), rawAnswer(t, plain, "/100%"))
+	assert.Equal(t, rawAnswer(t, front, "/a b", ""), rawAnswer(t, front, "/100%", ""))
+	assert.Empty(t, records)
+
+	toTLS := proxyTo(&url.URL{Scheme: "http", Host: quietTLSServer(t).Listener.Addr().String()})
+	assert.Contains(t, repo.Read(t, troubleshootingPage), "`"+rawAnswer(t, toTLS, "/", "")+"`")
+	rec := <-records
+	assert.NoError(t, rec.Err)
+	assert.Equal(t, http.StatusBadRequest, rec.Attempts[0].Status)
 	assert.Empty(t, logged.String())
 }
 
@@ -147,15 +163,25 @@ func TestTheLogOfA502Or504(t *testing.T) {
 		{frozen, func(tr *http.Transport) { tr.ResponseHeaderTimeout = time.Millisecond }, 504},
 	}
 	texts := firstCells(t, "The proxy answers 502 or 504")
-	require.Len(t, texts, len(incidents))
+	require.Len(t, texts, len(incidents)+1)
+	var cause error
+	observed := func(h http.Handler) http.Handler {
+		return observehttp.Handler(h, func(_ *http.Request, rec observehttp.Record) { cause = rec.Err })
+	}
 	for i, incident := range incidents {
 		var logged strings.Builder
 		proxy, transport := rewritehttp.NewProxy(incident.target), rewritehttp.NewProxyTransport()
 		incident.adjust(transport.Transport)
 		proxy.Transport, proxy.ErrorLog = transport, log.New(&logged, "", 0)
-		assert.Equal(t, incident.status, get(proxy, "/").Code, texts[i])
+		assert.Equal(t, incident.status, get(observed(proxy), "/").Code, texts[i])
 		assert.Contains(t, logged.String(), texts[i])
+		assert.ErrorContains(t, cause, texts[i])
 	}
+	straying := serving(t, func(w http.ResponseWriter, r *http.Request) {
+		http.Redirect(w, r, fmt.Sprint("http://", r.Context().Value(http.LocalAddrContextKey), "/other"), http.StatusFound)
+	})
+	assert.Equal(t, http.StatusBadGateway, get(observed(rewritehttp.NewProxy(straying.JoinPath("/v2"))), "/").Code)
+	assert.ErrorContains(t, cause, texts[len(incidents)])
 
 	roots := x509.NewCertPool()
 	roots.AddCert(secure.Certificate())

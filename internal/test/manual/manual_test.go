@@ -82,6 +82,7 @@ func TestManualBlocks(t *testing.T) {
 		"internal/test/mounttest/webdav.go", "route/ingress/sitehttp/example_test.go", "route/routehttp/example_test.go",
 		"route/ingress/nginx/example_test.go",
 		"examples/routers/login/main.go", "examples/routers/bodies_test.go", "examples/config/example_test.go", "bench/k8sdiff/resource_test.go",
+		"examples/metrics/metrics_test.go", "observehttp/example_test.go",
 	) {
 		sources.WriteString(repo.Read(t, name))
 	}
