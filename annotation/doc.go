@@ -42,9 +42,9 @@
 // "{\"name\": \"alice\"}". For query-delete-all-except, a name that starts with
 // a bracket must therefore be written in a list.
 //
-// Query names and values are plain text, and are escaped when they are written. BFE adds them
-// unescaped, so change its "read%20write" to "read write", or the backend gets read%2520write.
-// That holds in both the Strict and the Compat mode of package route/ingress/bfe.
+// BFE puts the names and values of its query annotations into the URL as they are written. So under DefaultPrefix they are
+// decoded, and "read%20write", "read+write" and "read write" all mean the same. Write %2B for a plus sign. A "#", a "&"
+// and a "%" that begins no escape are data. The result has to be UTF-8. Under any other prefix, they are plain text.
 //
 // Only the values of query-add may be empty. Field and hook names are
 // case-sensitive, and unknown or duplicate fields, names and hooks are errors.

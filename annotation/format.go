@@ -3,21 +3,25 @@ package annotation
 // This file converts rules back to annotations.
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
 	"strconv"
 	"strings"
+	"unicode"
+	"unicode/utf8"
 
+	"github.com/readdress/readdress/internal/escape"
 	"github.com/readdress/readdress/rewrite"
 )
 
 // Format converts a plan to the shortest single-line annotations that parse
 // back to the same rules, apart from Origins. An empty plan gives an empty map.
 //
-// Under [DefaultPrefix] the result may be read by BFE's controller, so Format refuses what that
-// would misread: a KeepQuery that needs a list of names, and an AddQuery with a space, "#" or "&",
-// or with a "=" in its name. Apart from that, it succeeds for every plan that Parse produced with opts.
+// Under [DefaultPrefix] the result may be read by BFE's controller. So Format escapes names and values of the query as
+// that needs them, and refuses what it would misread: a KeepQuery that needs a list of names, and a path with "%". Apart
+// from that, and from escapes that exceed the limit on size, it succeeds for every plan that Parse produced with opts.
 //
 // Other plans also fail if an action has no annotation, if one key needs two orders
 // at one hook, or if the grammar cannot express their order. The error is a
@@ -36,10 +40,12 @@ func Format(plan *Plan, opts *Options) (map[string]string, error) {
 			errs = append(errs, &rewrite.RuleError{Index: i, Origin: r.Origin, Op: r.Action.Op(), Err: errors.New("this action cannot be expressed as an annotation")})
 			continue
 		}
-		err := w.add(row, r)
-		if err == nil && opts.prefix() == DefaultPrefix {
-			err = checkForBFE(r.Action)
+		args := r.Action.Args()
+		var err error
+		if opts.prefix() == DefaultPrefix {
+			args, err = forBFE(&keywords[row], args)
 		}
+		err = cmp.Or(w.add(row, r, args), err)
 		if err != nil {
 			errs = append(errs, &rewrite.RuleError{Index: i, Origin: r.Origin, Op: r.Action.Op(), Err: err})
 		}
@@ -66,17 +72,38 @@ func Format(plan *Plan, opts *Options) (map[string]string, error) {
 	return annotations, nil
 }
 
-// checkForBFE returns an error if BFE's controller would accept the annotation of a, and do something else.
-func checkForBFE(a rewrite.Action) error {
-	switch args := a.Args(); {
-	case a.Op() == rewrite.OpKeepQuery && !fitsString(args):
-		return errors.New("BFE reads a list as one name, and so deletes the whole query: " +
-			"keep a single name, or list the others in DeleteQuery")
-	case a.Op() == rewrite.OpAddQuery && (strings.ContainsAny(args[0], " #&=") || strings.ContainsAny(args[1], " #&")):
-		return errors.New(`BFE adds the text without escapes, so a space, "#", "&" or a "=" in the name would break the query: ` +
-			"write the name and value without them")
+// forBFE returns the arguments of an action as BFE needs them, or an error if it would do something else with them.
+func forBFE(k *keyword, args []string) (written []string, err error) {
+	for i, arg := range args {
+		switch {
+		case k.op == rewrite.OpAddQuery, k.op == rewrite.OpRenameQuery && i == 1:
+			arg = string(escape.AppendQuery(nil, arg))
+		case k.op == rewrite.OpRenameQuery, k.op == rewrite.OpDeleteQuery, k.op == rewrite.OpKeepQuery:
+			arg = escapeSoughtName(arg)
+		case k.op != rewrite.OpSetHost && strings.Contains(arg, "%"):
+			err = errors.New(`BFE takes a "%" in a path for text, and escapes it again: write the path without escapes`)
+		}
+		written = append(written, arg)
 	}
-	return nil
+	if k.op == rewrite.OpKeepQuery && !fitsString(written) {
+		err = errors.New("BFE reads a list as one name, and so deletes the whole query: keep a single name, or list the others in DeleteQuery")
+	}
+	return written, err
+}
+
+// escapeSoughtName escapes only what Parse would decode or refuse. BFE looks for the text as it is, and would miss a[] as a%5B%5D.
+func escapeSoughtName(name string) string {
+	var escaped []byte
+	for name != "" {
+		c, size := utf8.DecodeRuneInString(name)
+		if c == '%' || c == '+' || c == utf8.RuneError || !unicode.IsPrint(c) {
+			escaped = escape.AppendQuery(escaped, name[:size])
+		} else {
+			escaped = append(escaped, name[:size]...)
+		}
+		name = name[size:]
+	}
+	return string(escaped)
 }
 
 // fitsString reports whether names can be written as a string. One that begins with a bracket is read as a list.
@@ -122,10 +149,8 @@ type pendingItem struct {
 	params string // JSON; an object lacks its closing brace, so that pairs can be appended
 }
 
-// add adds r to the item for keywords[row] and r's hook, creating it if
-// necessary.
-func (w *itemWriter) add(row int, r *rewrite.Rule) error {
-	args := r.Action.Args()
+// add adds r, whose arguments are written as args, to the item for keywords[row] and r's hook. It creates that if necessary.
+func (w *itemWriter) add(row int, r *rewrite.Rule, args []string) error {
 	at := slices.IndexFunc(w.items, func(it pendingItem) bool { return it.row == row && it.hook == r.Hook })
 	if at < 0 {
 		params, err := paramsText(keywords[row].form, args)

@@ -5,8 +5,10 @@ package annotation_test
 import (
 	"encoding/json"
 	"fmt"
+	"maps"
 	"math"
 	"math/rand/v2"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -73,7 +75,8 @@ func TestFormatFaults(t *testing.T) {
 		{"not in the order of hooks", append(at(rewrite.Forward, 0, rewrite.SetHost("a.com")), after(0, rewrite.SetPath("/"))...), "sort the rules by order, hook by hook"},
 		{"a tie", after(0, rewrite.AddPathPrefix("/a"), rewrite.StripPathSegments(1)), "give them different orders"},
 		{"does not compile", after(0, rewrite.SetHost("a b")), "host[0]@13"},
-		{"control character", after(0, rewrite.AddQuery("a\n", "")), "control byte"},
+		{"control character", after(0, rewrite.SetPath("/a\n")), "control byte"},
+		{"no text", after(0, rewrite.DeleteQuery("a\xff")), "not UTF-8"},
 		{"order beyond the grammar", after(math.MinInt, rewrite.SetPath("/")), "a whole number"},
 		{"no hook", at(rewrite.Hook(7), 0, rewrite.SetPath("/")), "unknown hook"},
 		{"a name twice", after(0, rewrite.AddQuery("a", "1"), rewrite.AddQuery("a", "2")), "twice"},
@@ -121,7 +124,8 @@ func TestFormatProperty(t *testing.T) {
 func randomAnnotations(r *rand.Rand) map[string]string {
 	pick := func(list ...string) string { return list[r.IntN(len(list))] }
 	text := func() string {
-		return pick("a", "b", "c d", "é", `"`, `\`, "[", " [x", "{", "%zz", "&=", "\U0001F600", "a\u0301", "\uFFFD", "<", "\u00a0")
+		return pick("a", "b", "c d", "é", `"`, `\`, "[", " [x", "{", "%zz", "&=", "\U0001F600", "a\u0301", "\uFFFD", "<", "\u00a0",
+			"c+d", "c%20d", "%61", "%2B", "%25", "%5B", "%0A", "%C3%A9")
 	}
 	quoted := func(s string) string {
 		var b strings.Builder
@@ -199,10 +203,9 @@ func TestFormatRefusesWhatBFEWouldMisread(t *testing.T) {
 	}{
 		{rewrite.KeepQuery("id", "page"), "deletes the whole query"},
 		{rewrite.KeepQuery("[id]"), "deletes the whole query"},
-		{rewrite.AddQuery("scope", "read write"), "without escapes"},
-		{rewrite.AddQuery("a", "1&admin=1"), "without escapes"},
-		{rewrite.AddQuery("a#", "1"), "without escapes"},
-		{rewrite.AddQuery("a=b", "1"), "without escapes"},
+		{rewrite.SetPath("/a%20b"), "escapes it again"},
+		{rewrite.AddPathPrefix("/a%2Fb"), "escapes it again"},
+		{rewrite.TrimPathPrefix("/100%25"), "escapes it again"},
 		{rewrite.KeepQuery("id"), ""},
 		{rewrite.AddQuery("next", "/a?b=c%20d"), ""},
 	} {
@@ -215,6 +218,49 @@ func TestFormatRefusesWhatBFEWouldMisread(t *testing.T) {
 		}
 		_, err = annotation.Format(plan, &annotation.Options{Prefix: ownPrefix})
 		assert.NoError(t, err)
+	}
+}
+
+func TestFormatEscapesTheQueryAsBFENeedsIt(t *testing.T) {
+	for params, action := range map[string]rewrite.Action{
+		`{"scope":"read%20write"}`:     rewrite.AddQuery("scope", "read write"),
+		`{"a%3Db%23":"c%2B%2B%26d"}`:   rewrite.AddQuery("a=b#", "c++&d"),
+		`{"a[]":"b%5B%5D"}`:            rewrite.RenameQuery("a[]", "b[]"),
+		`["a[]","é b","%25%2B","%0A"]`: rewrite.DeleteQuery("a[]", "é b", "%+", "\n"),
+		`"c%2B%2B[]"`:                  rewrite.KeepQuery("c++[]"),
+	} {
+		formatted, err := annotation.Format(&annotation.Plan{Rules: []rewrite.Rule{{Action: action}}}, nil)
+		require.NoError(t, err)
+		assert.Equal(t, []string{`[{"params":` + params + `}]`}, slices.Collect(maps.Values(formatted)))
+	}
+}
+
+func TestQueryTextIsDecodedOnlyUnderThePrefixOfBFE(t *testing.T) {
+	for _, c := range []struct {
+		key, params  string
+		ofBFE, plain []string // the arguments, or nil for an error
+	}{
+		{"query-add", `{"a%5B%5D": "b+c%20d%2B"}`, []string{"a[]", "b c d+"}, []string{"a%5B%5D", "b+c%20d%2B"}},
+		{"query-add", `{"a b": "#&50%%2541"}`, []string{"a b", "#&50%%41"}, []string{"a b", "#&50%%2541"}},
+		{"query-rename", `"{\"%61\": \"%C3%A9\"}"`, []string{"a", "é"}, []string{"%61", "%C3%A9"}},
+		{"query-delete", `["a+b", "%0A"]`, []string{"a b", "\n"}, []string{"a+b", "%0A"}},
+		{"query-delete-all-except", `"%5Ba]"`, []string{"[a]"}, []string{"%5Ba]"}},
+		{"query-add", `{"a": "1", "%61": "2"}`, nil, []string{"a", "1"}},
+		{"query-add", `{"a": "%E9"}`, nil, []string{"a", "%E9"}},
+		{"query-delete", `["%ff"]`, nil, []string{"%ff"}},
+		{"query-delete-all-except", `"%ff"`, nil, []string{"%ff"}},
+		{"path", `"/a+b%20c"`, []string{"/a+b%20c"}, []string{"/a+b%20c"}},
+	} {
+		for prefix, want := range map[string][]string{annotation.DefaultPrefix: c.ofBFE, ownPrefix: c.plain} {
+			m := map[string]string{prefix + c.key: `[{"params": ` + c.params + `}]`}
+			plan, err := annotation.Parse(m, &annotation.Options{Prefix: prefix})
+			if want == nil {
+				checkErrors(t, m, err)
+				assert.Regexp(t, "appears twice|not UTF-8", err)
+			} else if assert.NoError(t, err, m) {
+				assert.Equal(t, want, plan.Rules[0].Action.Args(), m)
+			}
+		}
 	}
 }
 

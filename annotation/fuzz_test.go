@@ -4,6 +4,7 @@
 package annotation_test
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"unicode/utf8"
@@ -97,7 +98,17 @@ func checkPlan(t *testing.T, m map[string]string, plan *annotation.Plan, opts *a
 			t.Fatalf("%q: rule %v comes from %v", m, r.Action, r.Origin)
 		}
 	}
-	opts = withOwnPrefix(opts) // under that of BFE, Format refuses some plans
+	forBFE, err := annotation.Format(plan, opts)
+	if err != nil && !strings.Contains(err.Error(), "BFE") && !strings.Contains(err.Error(), "at most") {
+		t.Fatalf("%q parses and has no format for BFE: %v", m, err)
+	}
+	if again, _ := annotation.Parse(forBFE, opts); err == nil && !sameRules(again.Rules, plan.Rules) {
+		t.Fatalf("%q is formatted for BFE as %q, which is %v", m, forBFE, again)
+	}
+	if slices.ContainsFunc(plan.Rules, func(r rewrite.Rule) bool { return slices.ContainsFunc(r.Action.Args(), controls.MatchString) }) {
+		return // only the escapes of BFE can spell those
+	}
+	opts = withOwnPrefix(opts)
 	formatted, err := annotation.Format(plan, opts)
 	if err != nil {
 		t.Fatalf("%q parses and has no format: %v", m, err)
@@ -107,7 +118,7 @@ func checkPlan(t *testing.T, m map[string]string, plan *annotation.Plan, opts *a
 		t.Fatalf("%q is formatted as %q, which is %v, %v", m, formatted, again, err)
 	}
 	for key, value := range formatted {
-		if written := m[annotation.DefaultPrefix+strings.TrimPrefix(key, ownPrefix)]; len(value) > len(written) {
+		if written := m[annotation.DefaultPrefix+strings.TrimPrefix(key, ownPrefix)]; len(value) > len(written)+2*strings.Count(strings.ToUpper(written), "%5B") {
 			t.Fatalf("%q is shorter than its format %q", written, value)
 		}
 	}

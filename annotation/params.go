@@ -5,7 +5,9 @@ package annotation
 import (
 	"slices"
 	"strconv"
+	"unicode/utf8"
 
+	"github.com/readdress/readdress/internal/query"
 	"github.com/readdress/readdress/rewrite"
 )
 
@@ -126,7 +128,9 @@ func (p *parser) readCollection(r *reader, bracket byte, read func(*reader) bool
 	}
 	embedded := p.newReader(s.text, r.Depth)
 	if embedded.Peek() != bracket && p.keyword.form == formNameOrNames {
-		p.emit(r.offset(s.Offset), s, s.text)
+		if p.decodeQueryText(r, &s) {
+			p.emit(r.offset(s.Offset), s, s.text)
+		}
 		return true
 	}
 	embedded.offsets = s.Offsets()
@@ -147,7 +151,8 @@ func (p *parser) readPairs(r *reader) bool {
 	ok := r.object(func(name jsonString) bool {
 		empty = false
 		s, valid, ok := p.readString(r, "a string")
-		if !p.checkQueryName(r, name) {
+		valid = valid && p.decodeQueryText(r, &s)
+		if !p.checkQueryName(r, name) || !p.decodeQueryText(r, &name) {
 			return ok
 		}
 		if !seen.add(name.text) {
@@ -171,7 +176,7 @@ func (p *parser) readNames(r *reader) bool {
 	at, valid := r.offset(r.Pos), true
 	ok := r.list(func(int) bool {
 		s, textOK, ok := p.readString(r, "a name as a string")
-		valid = textOK && p.checkNotEmpty(r, s, "the name of a query parameter, or remove it") && valid
+		valid = textOK && p.checkNotEmpty(r, s, "the name of a query parameter, or remove it") && p.decodeQueryText(r, &s) && valid
 		names = append(names, s.text)
 		return ok
 	})
@@ -215,6 +220,21 @@ func (p *parser) checkQueryName(r *reader, name jsonString) bool {
 		return false
 	}
 	return p.checkNotEmpty(r, name, "the name of a query parameter")
+}
+
+// decodeQueryText decodes a name or a value under BFE's prefix, since BFE puts that into the query as it is written.
+// It records an error and returns false if the result is no text.
+func (p *parser) decodeQueryText(r *reader, s *jsonString) bool {
+	if p.prefix != DefaultPrefix {
+		return true
+	}
+	decoded := query.Decode(s.text)
+	if !utf8.ValidString(decoded) {
+		p.fail(r.offset(s.Offset), CodeText, quote(s.text)+` has escapes that are not UTF-8: correct them, or write %25 for a "%" that is meant as text`)
+		return false
+	}
+	s.text = decoded
+	return true
 }
 
 // rejectType skips a value of the wrong type and records an error. If stringOK

@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"errors"
 	"io"
+	"net/url"
 	"regexp"
 	"slices"
 	"strconv"
@@ -105,7 +106,7 @@ func referenceParams(key string, params any) ([]rewrite.Action, error) {
 		}
 		return []rewrite.Action{rewrite.StripPathSegments(int(n))}, nil
 	case key == "query-delete-all-except" && isString && !strings.HasPrefix(strings.TrimLeft(text, " "), "["):
-		return []rewrite.Action{rewrite.KeepQuery(text)}, nil
+		return referenceParams(key, []any{text})
 	}
 	if isString {
 		var err error
@@ -119,8 +120,8 @@ func referenceParams(key string, params any) ([]rewrite.Action, error) {
 	case []any:
 		var names []string
 		for _, p := range params {
-			name, _ := p.(string)
-			if name == "" {
+			name, isText := decoded(p)
+			if name == "" || !isText {
 				return nil, errReference
 			}
 			names = append(names, name)
@@ -138,17 +139,33 @@ func referenceParams(key string, params any) ([]rewrite.Action, error) {
 
 func referencePairs(key string, params pairs) (actions []rewrite.Action, err error) {
 	action := map[string]func(string, string) rewrite.Action{"query-add": rewrite.AddQuery, "query-rename": rewrite.RenameQuery}[key]
-	if action == nil || !params.distinct() {
+	if action == nil {
 		return nil, errReference
 	}
-	for _, p := range params {
-		value, isString := p.value.(string)
-		if !isString || p.name == "" || value == "" && key == "query-rename" {
+	for i, p := range params {
+		name, isName := decoded(p.name)
+		value, isValue := decoded(p.value)
+		if !isName || !isValue || name == "" || value == "" && key == "query-rename" {
 			return nil, errReference
 		}
-		actions = append(actions, action(p.name, value))
+		params[i].name, actions = name, append(actions, action(name, value))
+	}
+	if !params.distinct() {
+		return nil, errReference
 	}
 	return actions, nil
+}
+
+var escaped = regexp.MustCompile(`\+|%[[:xdigit:]]{2}`)
+
+// decoded returns a name or value of a query as BFE's backend reads it, and whether that is text.
+func decoded(value any) (string, bool) {
+	text, isString := value.(string)
+	text = escaped.ReplaceAllStringFunc(text, func(escape string) string {
+		octet, _ := url.QueryUnescape(escape)
+		return octet
+	})
+	return text, isString && utf8.ValidString(text)
 }
 
 // pairs is a JSON object in document order.

@@ -273,9 +273,9 @@ func BenchmarkRewrite(b *testing.B) {
 	b.ReportMetric(float64(b.Elapsed().Nanoseconds())/float64(b.N)/n, "ns/Ingress")
 }
 
-func TestQueryAddTakesPlainTextInBothModes(t *testing.T) {
+func TestQueryAddKeepsTheMeaningOfEscapesInBothModes(t *testing.T) {
 	for _, mode := range []ingress.Mode{ingress.Strict, ingress.Compat} {
-		for text, want := range map[string]string{"read%20write": "read%2520write", "read write": "read%20write", "c++": "c%2B%2B"} {
+		for text, want := range map[string]string{"read%20write": "read%20write", "read write": "read%20write", "c+%2B": "c%20%2B"} {
 			in := manifest(t, map[string]string{"rewrite-url.query-add": fmt.Sprintf(`[{"params": {%q: %[1]q}}]`, text)}, "h.com/=web")
 			entries := bfe.New(&bfe.Options{Mode: mode}).Rewrite([]*ingress.Ingress{in}, nil).Entries
 			require.Len(t, entries, 1)
