@@ -35,10 +35,10 @@ type Options struct {
 //	routehttp.On("/app/", rewritehttp.Mount("/app", proxy))
 //
 // Invalid routes, duplicates as in [route.Table.Conflicts], nil handlers and the patterns of other routers,
-// such as /admin/* and /users/:id, are reported in a [route.RouteErrors], by their indexes in routes. The handler
-// then answers every request with 500, because the missing route might have a login. For rarer mistakes, such as
-// a [route.Regex] that always loses to a route for /, build a table of the routes, and call [route.Table.Lint]
-// and [route.Table.Shadows]. Segments such as <id> and [id] are literal text.
+// such as /admin/* and /users/:id, are reported in a [route.RouteErrors], by their indexes in routes. So is a
+// [route.Regex] that always loses to a route of the same Priority which is no expression, such as one for /. The handler
+// then answers every request with 500, because the missing route might have a login. For rarer mistakes, build a table
+// of the routes, and call [route.Table.Lint] and [route.Table.Shadows]. Segments such as <id> and [id] are literal text.
 //
 // The handler is safe for concurrent use. Later changes to opts or routes do not affect it.
 //

@@ -229,3 +229,38 @@ func TestAllowHasTheMethodsOfTheSameRequest(t *testing.T) {
 		"GET /x/y":                  "404",
 	})
 }
+
+func TestARegexThatAlwaysLosesToAnotherTypeIsRefused(t *testing.T) {
+	const expr = `/invoices/[0-9]+$`
+	edited := func(r handlerRoute, edit func(*handlerRoute)) handlerRoute {
+		edit(&r)
+		return r
+	}
+	root, regex := routehttp.On("/", echo), ofType(route.Regex, expr)
+	forHEAD := edited(regex, func(r *handlerRoute) { r.When.Methods = []string{"HEAD", "POST"} })
+	for name, c := range map[string]struct {
+		routes    []handlerRoute
+		isRefused bool
+	}{
+		"the root":           {[]handlerRoute{root, regex}, true},
+		"a prefix":           {[]handlerRoute{ofType(route.Prefix, "/invoices"), regex}, true},
+		"once for HEAD":      {[]handlerRoute{root, forHEAD}, true},
+		"only for HEAD":      {[]handlerRoute{routehttp.On("GET /", echo), forHEAD}, false},
+		"RegexFirst":         {[]handlerRoute{root, ofType(route.RegexFirst, expr)}, false},
+		"a higher Priority":  {[]handlerRoute{root, edited(regex, func(r *handlerRoute) { r.Pattern.Priority = 1 })}, false},
+		"maintenance":        {[]handlerRoute{edited(root, func(r *handlerRoute) { r.Pattern.Priority = 1 }), regex}, false},
+		"a host":             {[]handlerRoute{root, edited(regex, func(r *handlerRoute) { r.Pattern.Host = "a.example" })}, false},
+		"one method":         {[]handlerRoute{routehttp.On("GET /", echo), regex}, false},
+		"another expression": {[]handlerRoute{ofType(route.Regex, "/invoices/"), regex}, false},
+	} {
+		_, err := routehttp.NewHandler(nil, c.routes...)
+		if !c.isRefused {
+			assert.NoError(t, err, name)
+			continue
+		}
+		faults, _ := errors.AsType[route.RouteErrors](err)
+		require.Len(t, faults, 1, name)
+		assert.Equal(t, 1, faults[0].Index, name)
+		assert.ErrorContains(t, err, "a Regex is tried after route 0", name)
+	}
+}

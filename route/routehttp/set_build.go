@@ -39,7 +39,8 @@ func newRouteSet(given []route.Route[http.Handler], opts route.Options) (*routeS
 
 	table, err := route.NewTable(routes, &opts)
 	invalid, _ := errors.AsType[route.RouteErrors](err)
-	faults := slices.Concat(invalidRoutes(given, entries, invalid), duplicates(entries, endpoints, table.Conflicts()), nilHandlers(given), foreignPatterns(given))
+	faults := slices.Concat(invalidRoutes(given, entries, invalid), duplicates(entries, endpoints, table.Conflicts()),
+		beatenExpressions(entries, endpoints, table), nilHandlers(given), foreignPatterns(given))
 	if len(faults) > 0 {
 		slices.SortStableFunc(faults, func(a, b *route.RouteError) int { return cmp.Compare(a.Index, b.Index) })
 		return nil, faults
@@ -112,6 +113,24 @@ func duplicates(entries []entry, endpoints []endpoint, conflicts []route.Conflic
 		err := fmt.Errorf("%.128q is never chosen, because route %d, %.128q, matches the same requests: remove one, or give it a condition",
 			endpoints[c.Loser].text, winner.index, endpoints[c.Winner].text)
 		faults = append(faults, &route.RouteError{Index: loser.index, Field: "Pattern", Err: err})
+	}
+	return faults
+}
+
+// beatenExpressions reports each Regex that is never chosen only because it is tried after the other types of paths,
+// such as that of "/". A route with a higher Priority is meant to take its requests.
+func beatenExpressions(entries []entry, endpoints []endpoint, table *route.Table[*endpoint]) (faults route.RouteErrors) {
+	if !slices.ContainsFunc(endpoints, func(e endpoint) bool { return e.pattern.Type == route.Regex }) {
+		return nil
+	}
+	for _, s := range table.Shadows() {
+		winner, loser := &endpoints[s.By], &endpoints[s.Route]
+		isBeatenByType := loser.pattern.Type == route.Regex && !isExpression(winner.pattern.Type) && loser.pattern.Priority == winner.pattern.Priority
+		if isBeatenByType && entries[s.Route].kind != headCopy {
+			err := fmt.Errorf("%.128q is never chosen, because a Regex is tried after route %d, %.128q, which matches all its requests: "+
+				"give it a higher Priority, or remove it", loser.text, entries[s.By].index, winner.text)
+			faults = append(faults, &route.RouteError{Index: entries[s.Route].index, Field: "Pattern", Err: err})
+		}
 	}
 	return faults
 }

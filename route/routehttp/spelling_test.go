@@ -95,7 +95,7 @@ func TestAPartOfTheRoutesMayHaveManyCountedRepeats(t *testing.T) {
 	_, err := routehttp.NewHandler(nil, teams...)
 	require.ErrorContains(t, err, "counted repeats")
 
-	h := newHandler(t, nil, slices.Concat(on("/"), others, teams)...)
+	h := newHandler(t, nil, slices.Concat(others, teams)...)
 	for i := range teams {
 		team := fmt.Sprintf("team%d", i)
 		for path, want := range map[string]string{"/@" + team + "/x": "/@", "/%40" + team + "/x": "/@", "/@" + team: "307 /@"} {
