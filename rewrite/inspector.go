@@ -2,6 +2,7 @@ package rewrite
 
 import (
 	"slices"
+	"sync"
 
 	"github.com/readdress/readdress/internal/automata"
 	"github.com/readdress/readdress/internal/inspect"
@@ -93,9 +94,9 @@ func (inspector) MapURL(v Inverse, url string) (string, inspect.Outcome) {
 
 // MapCookie is SetCookie with the Outcome for the Path.
 func (inspector) MapCookie(v Inverse, value string) (string, inspect.Outcome) {
-	mapped, _ := v.SetCookie(value)
-	at, _ := cookieAttributes(value)
+	at, domain := cookieAttributes(value)
 	to, ok := v.cookiePath(at.of(value))
+	mapped, _ := v.editCookie(value, at, domain, to, ok)
 	isExplicit := false
 	if ok && v.mappings != nil {
 		v.mappings = nil
@@ -103,6 +104,15 @@ func (inspector) MapCookie(v Inverse, value string) (string, inspect.Outcome) {
 		isExplicit = !isDerived || !derived.equal(to[0]+to[1])
 	}
 	return mapped, v.outcome(ok, isExplicit)
+}
+
+// ForManyValues makes v replay the rules at most once. Otherwise each path outside a renamed prefix would cause a replay.
+func (inspector) ForManyValues(v Inverse) Inverse {
+	if v.needsReplay() {
+		original := v
+		v.replayed = sync.OnceValue(original.historyForOtherPaths)
+	}
+	return v
 }
 
 func (v *Inverse) outcome(isMapped, isExplicit bool) inspect.Outcome {

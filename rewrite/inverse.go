@@ -25,10 +25,11 @@ import (
 type Inverse struct {
 	client   endpoint
 	upstream endpoint
-	aliases  []string // other authorities of the upstream
-	derived  bool     // the path rewrite is known
-	result   Result   // from which the history can be had, if the prefixes turn out not to be enough
-	history  *history // or nil; if it has page rules, it is used instead of the prefixes
+	aliases  []string        // other authorities of the upstream
+	derived  bool            // the path rewrite is known
+	result   Result          // from which the history can be had, if the prefixes turn out not to be enough
+	history  *history        // or nil; if it has page rules, it is used instead of the prefixes
+	replayed func() *history // or nil; remembers the result of historyForOtherPaths
 	mappings *Mappings
 	without  uint8 // a bit for each MappingKind that is not derived
 
@@ -268,6 +269,11 @@ func hasControl(s string) bool {
 		}
 	}
 	return false
+}
+
+// hasControlButTab is hasControl for a header in which a tab is white space.
+func hasControlButTab(s string) bool {
+	return strings.ContainsFunc(s, func(c rune) bool { return c < ' ' && c != '\t' || c == 0x7F })
 }
 
 // urlPieces holds a mapped URL in pieces, so that it can be compared with the

@@ -17,8 +17,10 @@ import (
 //
 //   - A Path under the prefix that the rewrite inserted gets the original
 //     prefix instead. "/" and other parents of the inserted prefix become the
-//     original prefix without a trailing slash. A value that does not start
-//     with a slash is unchanged.
+//     original prefix without a trailing slash.
+//   - A cookie without a Path, or with one that does not start with a slash, belongs to the folder of its request. It
+//     stays so, unless the client has asked for its bare prefix, such as /shop, and the backend for its own with a
+//     slash. The client's folder would then lie outside the prefix, so the cookie gets the Path of the backend's, mapped.
 //   - After a template or an expression, the prefixes that other rules have replaced still come back, so that
 //     all pages give a cookie the same Path. A Path that fits a template, with or without a final slash, is
 //     mapped by it, but "/" only by one with a parameter for the rest of the path. If no prefix was removed,
@@ -36,21 +38,28 @@ import (
 // For a value with a control byte other than a tab, it returns "" and true, and
 // the caller must remove the header.
 func (v Inverse) SetCookie(value string) (string, bool) {
-	for i := range len(value) {
-		if c := value[i]; c < ' ' && c != '\t' || c == 0x7F {
-			return "", true
-		}
+	path, domain := cookieAttributes(value)
+	newPath, isMapped := v.cookiePath(path.of(value))
+	return v.editCookie(value, path, domain, newPath, isMapped)
+}
+
+// editCookie is SetCookie with the results of cookieAttributes and cookiePath.
+func (v *Inverse) editCookie(value string, path, domain extent, newPath splitText, isMapped bool) (string, bool) {
+	if hasControlButTab(value) {
+		return "", true
 	}
 	const hostOnly = "__host-"
 	name := strings.TrimLeft(value, " \t")
 	if len(name) >= len(hostOnly) && equalLower(name[:len(hostOnly)], hostOnly) {
 		return value, false
 	}
-	path, domain := cookieAttributes(value)
 	var edits [2]edit
 	n := 0
-	if to, ok := v.cookiePath(path.of(value)); ok && !to.equal(path.of(value)) {
-		edits[n] = edit{path, to}
+	if isMapped && !newPath.equal(path.of(value)) {
+		if !isRooted(path.of(value)) {
+			path, newPath = extent{len(value), len(value)}, splitText{"; Path=", newPath[0] + newPath[1]}
+		}
+		edits[n] = edit{path, newPath}
 		n++
 	}
 	if to, ok := v.cookieDomain(domain.of(value)); ok {
@@ -140,8 +149,13 @@ func isBlank(c byte) bool { return c == ' ' || c == '\t' }
 
 // cookiePath maps a cookie's Path, and reports false if it cannot. The user's explicit mappings come first.
 func (v *Inverse) cookiePath(path string) (to splitText, ok bool) {
-	if path == "" || path[0] != '/' {
-		return to, false
+	if !isRooted(path) {
+		folder, endsInSlash := strings.CutSuffix(v.sentPath, "/")
+		isAtBarePrefix := v.path == v.client.prefix && endsInSlash && folder == v.upstream.prefix
+		if !isAtBarePrefix || v.path == "" {
+			return to, false
+		}
+		path = cmp.Or(folder, "/")
 	}
 	if v.mappings != nil {
 		if to, ok = v.mappings.cookiePath(path); ok {

@@ -90,16 +90,19 @@ func skip(s string, i int, set string) int {
 
 // Link maps back each target of a Link header (RFC 8288) by the rules of
 // [Inverse.Location]. Parameters, including "anchor", are unchanged, as is
-// everything after a syntax error.
+// everything after a syntax error. A tab counts as a control byte only inside a target.
 //
 // By default, package rewritehttp maps only the targets that have the backend's address, because many
 // backends intend Link for caches and tools.
 func (v Inverse) Link(value string) (string, bool) {
-	if hasControl(value) {
+	if hasControlButTab(value) {
 		return "", true
 	}
 	size, changed := len(value), false
 	for at, next := nextLink(value, 0); at.end > 0; at, next = nextLink(value, next) {
+		if hasControl(at.of(value)) {
+			return "", true
+		}
 		if to, ok := v.mapLinkTarget(at.of(value)); ok {
 			size += to.len() - (at.end - at.from)
 			changed = true
@@ -141,13 +144,12 @@ func editRefresh(value string, edit func(url string) string) string {
 
 // editLinks is like editRefresh for a Link header, from which it removes only the links that edit rejects.
 func editLinks(value string, edit func(url string) string) string {
-	spaced := strings.ReplaceAll(value, "\t", " ")
-	if hasControl(spaced) {
+	if hasControlButTab(value) {
 		return ""
 	}
 	var edited strings.Builder
 	start, isRemoved := 0, false
-	for at, next := nextLink(spaced, 0); at.end > 0; at, next = nextLink(spaced, next) {
+	for at, next := nextLink(value, 0); at.end > 0; at, next = nextLink(value, next) {
 		url := at.of(value)
 		if url != "" {
 			url = edit(url)
@@ -164,7 +166,7 @@ func editLinks(value string, edit func(url string) string) string {
 	}
 	edited.WriteString(value[start:])
 	if isRemoved {
-		return strings.Trim(edited.String(), " ,")
+		return strings.Trim(edited.String(), " \t,")
 	}
 	return edited.String()
 }
@@ -179,7 +181,7 @@ func (v *Inverse) mapLinkTarget(value string) (to urlPieces, ok bool) {
 // nextLink locates the target of the first link in value[from:], and returns the
 // offset of the link after it. If there is no link, at.end is 0.
 func nextLink(value string, from int) (at extent, next int) {
-	i := skip(value, from, " ,")
+	i := skip(value, from, " \t,")
 	if i == len(value) || value[i] != '<' {
 		return extent{}, len(value)
 	}

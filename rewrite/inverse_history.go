@@ -93,7 +93,8 @@ func (h *history) addBase(before, after string) bool {
 }
 
 // catchUp runs the earlier hooks of the same program that have left the path alone, and so are in no Result.
-// A RewriteURL may match the host or query that they have set.
+// A RewriteURL may match the host or query that they have set. A Result could name them too, but it holds only two
+// hooks without allocating, and those would take the place of the hooks that have changed the path.
 func (h *history) catchUp(hook *hookProgram, u *URL) {
 	for _, name := range Hooks() {
 		earlier := stage{hook: &hook.program.hooks[name.index()]}

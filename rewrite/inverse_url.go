@@ -141,14 +141,22 @@ func (v *Inverse) mapPath(ref reference, to *urlPieces) (ok bool) {
 	return ok
 }
 
-// historyForOtherPaths returns the history for a path that the prefixes cannot map, or nil if it cannot help.
-// Without page rules, that takes a rule that renames a prefix, and one more change.
-func (v *Inverse) historyForOtherPaths() *history {
+// needsReplay reports whether v lacks a history that may map a path which the prefixes cannot. That takes a rule that
+// renames a prefix, and one more change.
+func (v *Inverse) needsReplay() bool {
 	hasBase := len(v.upstream.prefix) > int(v.result.splice.put)
 	hasSeveralChanges := v.program != nil || v.result.earlier != nil || hasBase
 	mayRename := v.result.hook != nil && v.client.prefix != "" && v.upstream.prefix != ""
-	if v.history != nil || !mayRename || !hasSeveralChanges {
+	return v.history == nil && mayRename && hasSeveralChanges
+}
+
+// historyForOtherPaths returns the history for a path that the prefixes cannot map, or nil if it cannot help.
+func (v *Inverse) historyForOtherPaths() *history {
+	if !v.needsReplay() {
 		return v.history
+	}
+	if v.replayed != nil {
+		return v.replayed()
 	}
 	client := URL{Scheme: v.client.scheme, Host: v.client.host, Path: v.path, RawQuery: v.query}
 	return retrace([]leg{{Before: client, Result: v.result}}, v.sentPath)

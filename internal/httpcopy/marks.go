@@ -30,25 +30,54 @@ type Mark struct{ Path, Origin Level }
 
 // A Key is the part of a value by which its Mark is found: a cookie's name and Path, or a URL without its query and
 // fragment. A middleware may change the rest on the way, as by signing the cookie.
-type Key struct{ header, cookie, url string }
+type Key struct {
+	header, cookie, url string
+	isPathAlone         bool
+}
 
 // KeyOf returns the Key of a cookie, or of a URL in another header.
 func KeyOf(header, value string) Key {
 	if header != "Set-Cookie" {
-		value, _, _ = strings.Cut(value, "#")
-		value, _, _ = strings.Cut(value, "?")
-		return Key{header: header, url: value}
+		return Key{header: header, url: WithoutTail(value)}
 	}
+	c := CookieOf(value)
+	return Key{header: header, cookie: c.Name, url: c.Path}
+}
+
+// PathAlone returns a second Key for a URL, which stays the same if a middleware changes the scheme or the host.
+func (key Key) PathAlone() Key {
+	if before, rest, ok := strings.Cut(key.url, "//"); ok && !strings.Contains(before, "/") {
+		host, _, _ := strings.Cut(rest, "/")
+		key.url = rest[len(host):]
+	}
+	key.isPathAlone = true
+	return key
+}
+
+// WithoutTail returns a URL without its query and fragment.
+func WithoutTail(url string) string {
+	url, _, _ = strings.Cut(url, "#")
+	url, _, _ = strings.Cut(url, "?")
+	return url
+}
+
+// A Cookie has what a client tells cookies apart by. An attribute that is missing is empty.
+type Cookie struct{ Name, Path, Domain string }
+
+// CookieOf reads a value of Set-Cookie. Unlike http.ParseSetCookie, it accepts any value.
+func CookieOf(value string) (c Cookie) {
 	pair, attributes, _ := strings.Cut(value, ";")
-	key := Key{header: header}
-	key.cookie, _, _ = strings.Cut(pair, "=")
+	c.Name, _, _ = strings.Cut(pair, "=")
 	for attribute := range strings.SplitSeq(attributes, ";") {
 		name, text, _ := strings.Cut(attribute, "=")
-		if strings.EqualFold(strings.TrimSpace(name), "path") {
-			key.url = strings.TrimSpace(text)
+		switch name, text = strings.TrimSpace(name), strings.TrimSpace(text); {
+		case strings.EqualFold(name, "path"):
+			c.Path = text
+		case strings.EqualFold(name, "domain") && text != "":
+			c.Domain = strings.ToLower(strings.TrimPrefix(text, "."))
 		}
 	}
-	return key
+	return c
 }
 
 // A markTable has the marks of one request. It has a lock, because a handler behind http.TimeoutHandler may still
@@ -58,18 +87,29 @@ type markTable struct {
 	marks map[Key]Mark
 }
 
-// MarkOf returns what SetMark has stored for the request of rec, which may be nil.
+// MarkOf returns what SetMark has stored for key, or else for its path alone. rec may be nil.
 func (rec *Record) MarkOf(key Key) Mark {
 	if first := rec.First(); first != nil {
 		if table := first.marks.Load(); table != nil {
 			table.mu.Lock()
 			defer table.mu.Unlock()
-			if mark, ok := table.marks[key]; ok {
-				return mark
+			for _, key := range [...]Key{key, key.PathAlone()} {
+				if mark, ok := table.marks[key]; ok {
+					return mark
+				}
 			}
 		}
 	}
 	return Mark{Unmapped, Unmapped}
+}
+
+// HasMapped reports whether a value of a header has reached the goal of rec. It is false if rec is nil.
+func (rec *Record) HasMapped(header, value string) bool {
+	if rec == nil {
+		return false
+	}
+	mark := rec.MarkOf(KeyOf(header, value))
+	return max(mark.Path, mark.Origin) <= rec.Goal()
 }
 
 // SetMark stores a mark for all Records of a request.

@@ -44,6 +44,7 @@ import (
 //
 // The exception is rules that give a protected page a second name which the list leaves open. With Guard, any rule
 // for the path can do that: behind a [Handler] that removes /api, both /api/admin and /admin lead to the same page.
+// Guard refuses such rules, but cannot see those behind a router or a middleware of yours.
 // Run such rules in front of the guard, and list the paths that they produce. Use one [Middleware] for each hook,
 // because a Handler would map the login's own redirect:
 //
@@ -68,7 +69,8 @@ import (
 //
 // It panics if next, check or the result of check is nil, if there is no prefix, or if one is empty or
 // would make Mount panic, as /admin/* does. It also panics for a prefix that has ";", or that has or needs
-// an escape, such as /café, because servers accept too many spellings of those.
+// an escape, such as /café, because servers accept too many spellings of those. And it panics if it can see
+// a Handler or [Middleware] behind it whose BeforeLocation or AfterLocation rules change the path.
 //
 // [more advice]: https://github.com/readdress/readdress/blob/main/docs/logins.md
 func Guard(next http.Handler, check func(http.Handler) http.Handler, prefixes ...string) http.Handler {
@@ -76,7 +78,12 @@ func Guard(next http.Handler, check func(http.Handler) http.Handler, prefixes ..
 	if err != nil {
 		panic(fmt.Errorf("rewritehttp: Guard: %w", err))
 	}
-	return newGuard("Guard", next, check, guardedPaths{guarded, mountsOf(next)}.exempts)
+	behind := chainOf(next)
+	if behind.movesPaths {
+		panic("rewritehttp: Guard: rules behind it change the path, and so can give a guarded page an open name, as /admin is for /api/admin: " +
+			"list the open paths with GuardExcept, let a Mount remove the prefix, or run the rules in a Middleware in front of the guard")
+	}
+	return newGuard("Guard", next, check, guardedPaths{guarded, behind.mounts}.exempts)
 }
 
 // GuardExcept puts check, a middleware such as a login, in front of all paths of next but the open ones:
@@ -107,9 +114,12 @@ func Guard(next http.Handler, check func(http.Handler) http.Handler, prefixes ..
 //
 // It panics if next, check or the result of check is nil, or if a path is empty or would make [Mount] panic,
 // apart from a final /{$}. It also panics for "/", and for a list such as "/app/" and "/app/about", whose
-// first path opens more than its author can have meant. Write /{$} or /app/{$} for a front page.
+// first path opens more than its author can have meant. So does "/app/" around Mount("/app", …). Write /{$} or /app/{$} for a front page.
 func GuardExcept(next http.Handler, check func(http.Handler) http.Handler, open ...string) http.Handler {
 	paths, err := parseOpenPaths(open)
+	if err == nil {
+		err = paths.checkMount(strings.Join(chainOf(next).mounts, ""))
+	}
 	if err != nil {
 		panic(fmt.Errorf("rewritehttp: GuardExcept: %w", err))
 	}

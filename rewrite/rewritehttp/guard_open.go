@@ -98,6 +98,17 @@ func (paths openPaths) checkNesting() error {
 	return nil
 }
 
+// checkMount refuses a folder that has all of a mount, given by its decoded prefix, so that nothing would be checked.
+func (paths openPaths) checkMount(prefix string) error {
+	for _, p := range paths {
+		if folder, _ := url.PathUnescape(p.escaped); p.opensBelow && strings.HasPrefix(prefix+"/", folder) {
+			return fmt.Errorf("the path %.128q opens everything in the mount %.128q: "+
+				"write %.128q for its front page alone, or remove the guard if all of that should be open", p.text, prefix, prefix+"/{$}")
+		}
+	}
+	return nil
+}
+
 func (paths openPaths) exempts(r *http.Request) bool {
 	for _, p := range paths {
 		if p.opens(r.URL) {

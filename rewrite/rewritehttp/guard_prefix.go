@@ -69,35 +69,39 @@ type guardedPaths struct {
 	mounts   []string // their decoded prefixes without a final slash, the outermost first
 }
 
-// mountsOf returns the prefixes of the mounts in the chain of handlers that begins with h. That chain ends
-// at a handler that has rules, or that is not of this package.
-func mountsOf(h http.Handler) []string {
-	switch h := h.(type) {
-	case *mount:
-		decoded, _ := url.PathUnescape(h.prefix) // Mount has checked it
-		return append([]string{decoded}, mountsOf(h.next)...)
-	case *guard:
-		return mountsOf(h.next)
-	case *public:
-		return mountsOf(h.next)
-	case *cleaner:
-		return mountsOf(h.next)
-	}
-	return nil
+// A chain is what a guard can see of the handlers behind it. It ends at a handler that is not of this package, or
+// whose rules change the path before the hook Forward.
+type chain struct {
+	mounts     []string // their decoded prefixes without a final slash, the outermost first
+	movesPaths bool     // it ends at such rules
 }
 
-// A cleaner is a Handler or Middleware without rules, which therefore leads to no other page.
-type cleaner struct {
+func chainOf(h http.Handler) (c chain) {
+	for {
+		switch link := h.(type) {
+		case *mount:
+			decoded, _ := url.PathUnescape(link.prefix) // Mount has checked it
+			c.mounts, h = append(c.mounts, decoded), link.next
+		case *guard:
+			h = link.next
+		case *public:
+			h = link.next
+		case *rewriter:
+			if link.touches&rewrite.PathChanged != 0 {
+				return chain{c.mounts, true}
+			}
+			h = link.next
+		default:
+			return c
+		}
+	}
+}
+
+// A rewriter is a Handler or Middleware.
+type rewriter struct {
 	http.HandlerFunc
-	next http.Handler
-}
-
-// markIfCleaner returns serve, which runs p and then next, in a form that mountsOf recognizes if p is nil.
-func markIfCleaner(p *rewrite.Program, next http.Handler, serve http.HandlerFunc) http.Handler {
-	if p == nil {
-		return &cleaner{serve, next}
-	}
-	return serve
+	next    http.Handler
+	touches rewrite.Changes // what its rules can change before the hook Forward
 }
 
 func (g guardedPaths) exempts(r *http.Request) bool {

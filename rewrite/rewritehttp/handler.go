@@ -31,7 +31,7 @@ import (
 // clients must not see their paths or hosts.
 //
 // A Location that equals the request's Referer is left alone if it already lies below the [Prefix], or begins with
-// the same segment as the client's path.
+// the same segment as the client's path. If it has a host, its query and fragment may differ from the Referer's.
 // An http or https Location with an empty host, such as https:///login, gets the client's host, because
 // a browser would take its first segment for one.
 //
@@ -51,7 +51,7 @@ import (
 func Handler(p *rewrite.Program, in *rewrite.Input, next http.Handler, more ...string) http.Handler {
 	refuseNil("Handler", next)
 	headers := mappedHeaders(more)
-	return markIfCleaner(p, next, func(w http.ResponseWriter, r *http.Request) {
+	serve := func(w http.ResponseWriter, r *http.Request) {
 		var c Change
 		oldPath, err := c.compute(p, rewrite.BeforeLocation, in, r)
 		if err == nil {
@@ -67,7 +67,8 @@ func Handler(p *rewrite.Program, in *rewrite.Input, next http.Handler, more ...s
 		defer httpcopy.Release(rewritten, r, r.MultipartForm)
 		defer x.writer.Finish()
 		next.ServeHTTP(&x.writer, rewritten)
-	})
+	}
+	return &rewriter{serve, next, p.Touches(rewrite.BeforeLocation) | p.Touches(rewrite.AfterLocation)}
 }
 
 // then adds the rules of another hook to c.
@@ -99,7 +100,12 @@ func (x *exchange) begin(w http.ResponseWriter, r *http.Request, c *Change, oldP
 
 func (x *exchange) inverse() rewrite.Inverse { return inverseOfMount(&x.mount, x.mount.Hop()) }
 
-func (x *exchange) finish(w *ResponseWriter) { w.mapHeader(inMount, x.inverse) }
+// finish makes no Inverse if a proxy has mapped everything, because after a template that would replay the rules again.
+func (x *exchange) finish(w *ResponseWriter) {
+	if w.headers.anyIn(w.Header(), &x.mount.Record) {
+		w.mapHeader(inMount, x.inverse)
+	}
+}
 
 // requestURI returns the path and query of u. They are usually the end of old, which saves an allocation.
 func requestURI(u *rewrite.URL, old string) string {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/readdress/readdress/internal/httpcopy"
 	"github.com/readdress/readdress/internal/httpedit"
+	"github.com/readdress/readdress/internal/inspect/inrewrite"
 	"github.com/readdress/readdress/internal/notes"
 	"github.com/readdress/readdress/internal/vary"
 	"github.com/readdress/readdress/rewrite"
@@ -21,6 +22,9 @@ import (
 // that maps back Location, Content-Location, Refresh and Set-Cookie, and those URLs in Link that have the
 // backend's address. It removes values that [rewrite.Inverse] rejects, and Alt-Svc, which would send
 // clients past the proxy. To offer an Alt-Svc of your own, set it after the call, or in a middleware.
+//
+// If a response sets a cookie and then deletes one of that name for another Path, and both Paths become the same,
+// it removes the deletion.
 //
 // It also removes a URL that has the backend's address but cannot be mapped. A redirect then becomes a 502, which
 // keeps its cookies. That spares the client's own host, an https URL with a dotted name on the usual port, and
@@ -173,12 +177,13 @@ func mappedHeaders(more []string) headerList {
 	return headers
 }
 
-// anyIn reports whether header has a value that may have to be mapped.
-func (l headerList) anyIn(header http.Header) bool {
-	hasHost := func(value string) bool { return strings.Contains(value, "//") }
-	for i := range l {
-		if values := header[l[i].name]; len(values) > 0 && (!l[i].isPassive || slices.ContainsFunc(values, hasHost)) {
-			return true
+// anyIn reports whether header has a value that may have to be mapped at the place of rec. If that is nil, no mark counts.
+func (l headerList) anyIn(header http.Header, rec *httpcopy.Record) bool {
+	for _, h := range l {
+		for _, value := range header[h.name] {
+			if (!h.isPassive || strings.Contains(value, "//")) && !rec.HasMapped(h.name, value) {
+				return true
+			}
 		}
 	}
 	return false
@@ -186,10 +191,13 @@ func (l headerList) anyIn(header http.Header) bool {
 
 // apply maps the listed headers, except for the values that are also in keep.
 func (l headerList) apply(header, keep http.Header, at place, inverse func() rewrite.Inverse) {
-	if !l.anyIn(header) {
+	if !l.anyIn(header, nil) {
 		return
 	}
 	m := newMapper(inverse(), at)
+	if len(header["Set-Cookie"]) > 1 || len(header["Link"]) > 0 {
+		m.inverse = inrewrite.ForManyValues(m.inverse)
+	}
 	for _, h := range l {
 		h.apply(header, keep[h.name], &m)
 	}
@@ -199,12 +207,16 @@ func (l headerList) apply(header, keep http.Header, at place, inverse func() rew
 func (h mappedHeader) apply(header http.Header, keep []string, m *mapper) {
 	values := header[h.name]
 	refused := false
+	earlierPaths := map[httpcopy.Cookie]string{}
 	for i, value := range values {
 		to := value
 		switch {
 		case slices.Contains(keep, value):
 		case h.kind == rewrite.MapCookiePath:
 			to = m.mapCookie(value)
+			if m.exchange.HidesUpstream && len(values) > 1 && deletesAnother(value, to, earlierPaths) {
+				to = ""
+			}
 		case h.name == "Refresh" || h.name == "Link":
 			to, m.results = m.mapEach(h, value)
 		default:

@@ -16,6 +16,8 @@ package rewritehttp
 // Whoever wants one of them left alone, as Public and Inverse.Without do, gives it the level 0 at once.
 
 import (
+	"strings"
+
 	"github.com/readdress/readdress/internal/httpcopy"
 	"github.com/readdress/readdress/internal/httpedit"
 	"github.com/readdress/readdress/internal/inspect"
@@ -70,7 +72,7 @@ func (m *mapper) mapURL(header, url string) string {
 		url, mark.Origin = filled, httpcopy.Finished
 	}
 	isExempt := inrewrite.Omits(m.inverse, rewrite.MapLocation) || m.leadsBack(url)
-	isPublic := m.isPublic(rewrite.MapLocation)
+	isPublic := httpcopy.Kinds(m.exchange.Public).Has(rewrite.MapLocation)
 	switch {
 	case isExempt:
 		mark = httpcopy.Mark{Path: httpcopy.Finished, Origin: httpcopy.Finished}
@@ -85,10 +87,13 @@ func (m *mapper) mapURL(header, url string) string {
 	if m.exchange.HidesUpstream && !isExempt && outcome != inspect.Explicit && m.wouldShowUpstream(to, mark, outcome) {
 		return ""
 	}
-	m.note(header, to, httpcopy.Mark{
-		Path:   m.levelAfter(mark.Path, outcome, isExempt || isPublic),
-		Origin: m.levelAfter(mark.Origin, outcome, isExempt || isPublic),
-	})
+	key, isKept := httpcopy.KeyOf(header, to), isExempt || isPublic
+	mark = httpcopy.Mark{Path: m.levelAfter(mark.Path, outcome, isKept), Origin: m.levelAfter(mark.Origin, outcome, isKept)}
+	m.note(key, mark)
+	// A caller may still edit the origin, as from http to https. An unchanged path could also become one of the caller's own.
+	if key.PathAlone() != httpcopy.KeyOf(header, url).PathAlone() {
+		m.note(key.PathAlone(), mark)
+	}
 	return to
 }
 
@@ -109,7 +114,7 @@ func (m *mapper) restOfURL(v rewrite.Inverse, mark httpcopy.Mark) rewrite.Invers
 func (m *mapper) mapCookie(value string) string {
 	const header = "Set-Cookie"
 	mark, v := m.markOf(header, value), m.inverse
-	keepsPath := inrewrite.Omits(v, rewrite.MapCookiePath) || m.isPublic(rewrite.MapCookiePath)
+	keepsPath := inrewrite.Omits(v, rewrite.MapCookiePath) || hasPublicPath(value, httpcopy.Kinds(m.exchange.Public), m.record)
 	if keepsPath {
 		mark.Path = httpcopy.Finished
 	}
@@ -127,7 +132,7 @@ func (m *mapper) mapCookie(value string) string {
 	if second, ok := m.secondInverse(mark, outcome); ok {
 		to, outcome = inrewrite.MapCookie(second.Without(rewrite.MapCookieDomain), to)
 	}
-	m.note(header, to, httpcopy.Mark{Path: m.levelAfter(mark.Path, outcome, keepsPath), Origin: min(mark.Origin, m.goal)})
+	m.note(httpcopy.KeyOf(header, to), httpcopy.Mark{Path: m.levelAfter(mark.Path, outcome, keepsPath), Origin: min(mark.Origin, m.goal)})
 	return to
 }
 
@@ -195,10 +200,10 @@ func (m *mapper) markOf(header, value string) httpcopy.Mark {
 	return m.record.MarkOf(httpcopy.KeyOf(header, value))
 }
 
-func (m *mapper) note(header, value string, mark httpcopy.Mark) {
+func (m *mapper) note(key httpcopy.Key, mark httpcopy.Mark) {
 	isLastPlace := m.place == inMount && m.goal == httpcopy.Finished
 	if m.record != nil && !isLastPlace {
-		m.results = append(m.results, markedValue{httpcopy.KeyOf(header, value), mark})
+		m.results = append(m.results, markedValue{key, mark})
 	}
 }
 
@@ -208,14 +213,11 @@ func (m *mapper) storeMarks() {
 	}
 }
 
-func (m *mapper) isPublic(kind rewrite.MappingKind) bool {
-	return httpcopy.Kinds(m.exchange.Public).Has(kind)
-}
-
 // leadsBack reports whether url is the request's Referer and one of the client's own URLs, as when a handler sends
-// the client back to its last page.
+// the client back to its last page. A URL with a host may differ in its query and fragment.
 func (m *mapper) leadsBack(url string) bool {
-	if url != m.exchange.Referer {
+	page := httpcopy.WithoutTail(url)
+	if url != m.exchange.Referer && (page != httpcopy.WithoutTail(m.exchange.Referer) || !strings.Contains(page, "://")) {
 		return false
 	}
 	if m.record == nil { // the gateway passes only a Referer that counts

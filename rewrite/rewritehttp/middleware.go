@@ -40,7 +40,7 @@ import (
 // and a new path with escapes one more for its decoded form.
 func Middleware(p *rewrite.Program, h rewrite.Hook, in *rewrite.Input, next http.Handler) http.Handler {
 	refuseNil("Middleware", next)
-	return markIfCleaner(p, next, func(w http.ResponseWriter, r *http.Request) {
+	serve := func(w http.ResponseWriter, r *http.Request) {
 		var c Change
 		oldPath, err := c.compute(p, h, in, r)
 		if err != nil {
@@ -51,7 +51,11 @@ func Middleware(p *rewrite.Program, h rewrite.Hook, in *rewrite.Input, next http
 		rewritten := rec.Copy(r, (*httpcopy.Change)(&c), oldPath)
 		defer httpcopy.Release(rewritten, r, r.MultipartForm)
 		next.ServeHTTP(w, rewritten)
-	})
+	}
+	if h == rewrite.Forward {
+		return &rewriter{serve, next, 0}
+	}
+	return &rewriter{serve, next, p.Touches(h)}
 }
 
 // Rewrite cleans and rewrites the URL as [Middleware] does, but changes r in

@@ -25,8 +25,9 @@ import (
 // kinds says which paths stay as they are written. Without any, it is MapLocation.
 //
 //   - [rewrite.MapLocation] stands for Location, Content-Location, Refresh, and the further headers
-//     that a mount or [ModifyResponse] maps.
-//   - [rewrite.MapCookiePath] stands for the Path of cookies. A handler outside Public then cannot
+//     that a mount or [ModifyResponse] maps. It also stands for a cookie's Path that is the [Prefix] or
+//     lies below it. Any other Path, such as /, gets the prefix, so that other applications do not get the cookie.
+//   - [rewrite.MapCookiePath] stands for the Path of all cookies. A handler outside Public then cannot
 //     delete such a cookie with the same Path, since its own gets the prefix.
 //
 // Schemes, hosts and cookie domains are still mapped, and explicit mappings still apply. A value from a
@@ -95,16 +96,23 @@ type publicExchange struct {
 // so any value that may have a path counts.
 func (x *publicExchange) finish(w *ResponseWriter) {
 	for name, values := range w.Header() {
-		if !x.kinds.Has(headerNamed(name).kind) {
-			continue
-		}
 		isKnown := slices.ContainsFunc(defaultHeaders, func(h mappedHeader) bool { return h.name == name })
 		for _, value := range values {
-			if (isKnown || strings.Contains(value, "/")) && !slices.Contains(x.outer[name], value) {
+			isPublic := x.kinds.Has(rewrite.MapLocation) && (isKnown || strings.Contains(value, "/"))
+			if name == "Set-Cookie" {
+				isPublic = hasPublicPath(value, x.kinds, x.record)
+			}
+			if isPublic && !slices.Contains(x.outer[name], value) {
 				inrewrite.EditURLs(name, value, func(part string) string { return x.markAsFinished(name, part) })
 			}
 		}
 	}
+}
+
+// hasPublicPath reports whether a cookie from a handler behind rec has the client's Path already. An application that
+// writes its prefix into redirects may write it there too, as Gitea does, or may leave the Path at /, as Flask does.
+func hasPublicPath(cookie string, kinds httpcopy.Kinds, rec *httpcopy.Record) bool {
+	return kinds.Has(rewrite.MapCookiePath) || kinds.Has(rewrite.MapLocation) && liesBelow(httpcopy.CookieOf(cookie).Path, prefixOf(rec))
 }
 
 // markAsFinished marks the path of a URL or a cookie, and returns that value.

@@ -87,7 +87,7 @@ func TestWhatPublicAppliesTo(t *testing.T) {
 		"no kinds for a proxy":  {mount(mount(rewritehttp.Public(proxy))), "/x", "/a/a/x"},
 		"only cookies":          {mount(rewritehttp.Public(app, rewrite.MapCookiePath)), "/a/x", "/x"},
 		"one in another":        {mount(rewritehttp.Public(rewritehttp.Public(proxy), rewrite.MapCookiePath)), "/x", "/x"},
-		"a mount inside":        {mount(rewritehttp.Public(mount(proxy))), "/a/x", "/a/a/x"},
+		"a mount inside":        {mount(rewritehttp.Public(mount(proxy))), "/a/x", "/a/x"},
 		"around the only mount": {rewritehttp.Public(mount(proxy)), "/a/x", "/a/x"},
 		"no mount":              {mountAt("/a", rewritehttp.Public(proxy)), "/a/x", "/a/x"},
 	} {

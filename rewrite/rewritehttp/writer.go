@@ -56,7 +56,7 @@ func NewResponseWriter(w http.ResponseWriter, inverse func() rewrite.Inverse, mo
 // begin makes Finish map the values that are added from now on.
 func (w *ResponseWriter) begin(f finisher) {
 	w.finisher = f
-	if w.headers.anyIn(w.Header()) {
+	if w.headers.anyIn(w.Header(), nil) {
 		w.outer = w.Header().Clone()
 	}
 }

@@ -25,6 +25,7 @@ var inspector = inspect.Find[interface {
 	ForPrefix(rewrite.Inverse, string) rewrite.Inverse
 	MapURL(rewrite.Inverse, string) (string, inspect.Outcome)
 	MapCookie(rewrite.Inverse, string) (string, inspect.Outcome)
+	ForManyValues(rewrite.Inverse) rewrite.Inverse
 	ShowsUpstream(rewrite.Inverse, string) bool
 	Omits(rewrite.Inverse, rewrite.MappingKind) bool
 	Limits(*rewrite.Options) (inspect.Limits, rewrite.RuleErrors)
@@ -111,6 +112,9 @@ func MapURL(v rewrite.Inverse, url string) (string, inspect.Outcome) { return in
 func MapCookie(v rewrite.Inverse, value string) (string, inspect.Outcome) {
 	return inspector.MapCookie(v, value)
 }
+
+// ForManyValues returns a variant of v that saves work if it maps several values. It may allocate.
+func ForManyValues(v rewrite.Inverse) rewrite.Inverse { return inspector.ForManyValues(v) }
 
 // ShowsUpstream reports whether a URL has an address of the upstream of v that is not meant for clients.
 func ShowsUpstream(v rewrite.Inverse, url string) bool { return inspector.ShowsUpstream(v, url) }

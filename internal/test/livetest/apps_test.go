@@ -19,7 +19,6 @@ import (
 
 	"github.com/readdress/readdress/internal/test/live"
 	"github.com/readdress/readdress/internal/test/mounttest"
-	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritehttp"
 )
 
@@ -28,7 +27,7 @@ func stripsAndRestores(proxy http.Handler) http.Handler { return rewritehttp.Mou
 func keepsPrefix(proxy http.Handler) http.Handler { return proxy }
 
 func onlyStrips(proxy http.Handler) http.Handler {
-	return rewritehttp.Mount("/app", rewritehttp.Public(proxy, rewrite.MapLocation, rewrite.MapCookiePath))
+	return rewritehttp.Mount("/app", rewritehttp.Public(proxy))
 }
 
 func TestTheManualHasTheseHandlers(t *testing.T) {
@@ -39,7 +38,7 @@ func TestTheManualHasTheseHandlers(t *testing.T) {
 	assert.Equal(t, []string{
 		`Mount("/app", proxy)`,
 		`proxy`,
-		`Mount("/app", Public(proxy, rewrite.MapLocation, rewrite.MapCookiePath))`,
+		`Mount("/app", Public(proxy))`,
 	}, handlers)
 }
 

@@ -32,7 +32,9 @@ func TestAGuardThatMovesAroundItsMountKeepsItsPaths(t *testing.T) {
 	assert.Equal(t, http.StatusOK, get(rewritehttp.Guard(stripping, requireLogin, "/app/admin"), "/app/v1/admin").Code, "a StripPrefix inside")
 
 	withRule := rewritehttp.Handler(programAt(rewrite.AfterLocation, rewrite.TrimPathPrefix("/app")), nil, app)
-	assert.Equal(t, http.StatusOK, get(rewritehttp.Guard(withRule, requireLogin, "/app/admin"), "/admin").Code, "a Handler passes other paths on")
+	assert.Panics(t, func() { rewritehttp.Guard(withRule, requireLogin, "/app/admin") })
+	unseen := http.HandlerFunc(withRule.ServeHTTP)
+	assert.Equal(t, http.StatusOK, get(rewritehttp.Guard(unseen, requireLogin, "/app/admin"), "/admin").Code, "a Handler passes other paths on")
 }
 
 func TestTrustHTTPSEndsALoopOnlyIfTheBackendBelievesIt(t *testing.T) {

@@ -127,8 +127,7 @@ func TestAGuardHasNoSafePlaceBesideAMiddlewareInAMount(t *testing.T) {
 	}
 	proxy := proxyToRedirector("http")
 
-	inFront := rewritehttp.Guard(rewritehttp.Mount("/shop", renaming(proxy)), toLogin, "/shop/v2/admin")
-	assert.Equal(t, "/v2/admin", get(inFront, "/shop/v1/admin").Body.String())
+	assert.Panics(t, func() { rewritehttp.Guard(rewritehttp.Mount("/shop", renaming(proxy)), toLogin, "/shop/v2/admin") })
 	inside := rewritehttp.Mount("/shop", renaming(rewritehttp.Guard(proxy, toLogin, "/v2/admin")))
 	assert.Equal(t, "/shop/login", follow(inside, "/shop/v1/admin"))
 }

@@ -20,7 +20,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/readdress/readdress/internal/test/live"
-	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritehttp"
 )
 
@@ -110,7 +109,7 @@ func TestAnAssignedHostBecomesARule(t *testing.T) {
 	}{
 		{rewritehttp.Mount("/app", proxy), "/login", ""},
 		{proxy, "/app/login", ""},
-		{rewritehttp.Mount("/app", rewritehttp.Public(proxy, rewrite.MapLocation, rewrite.MapCookiePath)), "/app/login", "/app"},
+		{rewritehttp.Mount("/app", rewritehttp.Public(proxy)), "/app/login", "/app"},
 	} {
 		handler := withHostOf(target, row.handler)
 		header := get(handler, "/app/?to="+row.writes).Header()
