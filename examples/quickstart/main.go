@@ -18,11 +18,11 @@ import (
 )
 
 func newHandler(backend *url.URL) http.Handler {
-	program := rewrite.MustCompile([]rewrite.Rule{
-		{Action: rewrite.TrimPathPrefix("/api")},
+	queryRules := rewrite.MustCompile([]rewrite.Rule{
 		{Action: rewrite.DeleteQueryPrefix("utm_")},
 	}, nil) // nil selects the default options
-	handler := rewritehttp.Handler(program, nil, rewritehttp.NewProxy(backend))
+	proxy := rewritehttp.NewProxy(backend)
+	handler := rewritehttp.Mount("/api", rewritehttp.Handler(queryRules, nil, proxy))
 	return handler
 }
 

@@ -23,7 +23,7 @@ func TestTheReadmeShowsTheOutput(t *testing.T) {
 }
 
 func TestTheReadmeHasTheSameProxy(t *testing.T) {
-	statements := regexp.MustCompile(`(?s)\tprogram := .*?\thandler := .*?\n`).FindString(read(t, "main.go"))
+	statements := regexp.MustCompile(`(?s)\tqueryRules := .*?\thandler := .*?\n`).FindString(read(t, "main.go"))
 	require.NotEmpty(t, statements)
 	assert.Contains(t, read(t, "../../README.md"), statements)
 }

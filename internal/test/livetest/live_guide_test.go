@@ -59,7 +59,7 @@ func TestLinkedProxyOfTheReadme(t *testing.T) {
 		target, result := cells[1], cells[2]+cells[3]
 		assert.Equal(t, result, strings.TrimPrefix(proxy.answer("shop.example", target), "http://shop.example"), target)
 	}
-	assert.Equal(t, "http://shop.example/other", proxy.answer("shop.example", "/other"))
+	assert.Equal(t, "404", proxy.answer("shop.example", "/other"), "a second name would give the backend's cookies a second Path")
 	for _, path := range []string{"/../admin", "/..%2Fadmin", "/..;/admin"} {
 		assert.Equal(t, "400", proxy.answer("shop.example", "/api"+path), path)
 	}
