@@ -51,6 +51,29 @@ func (e *Expr) Escaped() (*Expr, error) {
 	return e.derived(replaceAtoms(e.text, isEscaped, atom.alternatives))
 }
 
+// ForQueries returns e as it is matched against a query, which has each character as the client has sent it. So a space,
+// a control or a character beyond ASCII gets its escapes beside it, and a space a "+" too. Literal escapes match in either
+// case. Other characters stay, because browsers do not escape "?", "|" or braces there. It fails as [Expr.Escaped] does.
+func (e *Expr) ForQueries() (*Expr, error) {
+	isKeptRaw := func(r rune) bool { return ' ' < r && r < 0x7F }
+	text, _ := eitherCase(replaceAtoms(e.text, func(r rune) bool { return !isKeptRaw(r) }, func(a atom) []string {
+		_, escaped, _ := a.members()
+		if a.folds {
+			_, escaped = withOtherCases(nil, escaped)
+		}
+		escaped = slices.DeleteFunc(escaped, isKeptRaw)
+		if len(escaped) == 0 {
+			return nil
+		}
+		list := append([]string{a.text}, escapesOf(escaped)...)
+		if slices.Contains(escaped, ' ') {
+			list = append(list, `\+`)
+		}
+		return list
+	}))
+	return e.derived(text)
+}
+
 // InBothSpellings returns e with its escape beside each punctuation mark that only some clients escape, so that
 // ^/a\(1\) also matches /a%281%29. It fails as [Expr.Escaped] does.
 //

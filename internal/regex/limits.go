@@ -15,6 +15,7 @@ package regex
 import (
 	"errors"
 	"fmt"
+	"math"
 	"regexp/syntax"
 
 	"github.com/readdress/readdress/internal/cause"
@@ -191,6 +192,25 @@ func (p *Pricer) PriceEscaped(e *Expr) (escaped *Expr, price Price, err error) {
 		price, err = p.Price(escaped, 0)
 	}
 	return escaped, price, err
+}
+
+// roomInQueries is how many times the limit an expression may reach by [Expr.ForQueries]. The limit itself holds for
+// what is written, because stored rules have been checked against that.
+const roomInQueries = 16
+
+// PriceForQueries is Price for an expression that is matched against queries. It also returns [Expr.ForQueries].
+func (p *Pricer) PriceForQueries(e *Expr) (spelled *Expr, price Price, err error) {
+	price, err = p.Price(e, 0)
+	if err != nil {
+		return e, price, err
+	}
+	spelled, err = e.ForQueries()
+	if err == nil && spelled != e {
+		roomy := Pricer{Limits: p.OrDefaults()}
+		roomy.Instructions = min(roomy.Instructions, math.MaxInt32/roomInQueries) * roomInQueries
+		price, err = roomy.Price(spelled, 0)
+	}
+	return spelled, price, err
 }
 
 // raisable returns the error for a limit that an option raises.

@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"strings"
 	"unicode"
+	"unicode/utf8"
 
 	"github.com/readdress/readdress/internal/escape"
 	"github.com/readdress/readdress/internal/slip"
@@ -119,32 +120,6 @@ func (e *Expr) NeedsQuestionMark() bool {
 // ForParameter ends the advice to write an expression for a query. A bare p=42 would also take p=421 and step=42.
 const ForParameter = "with each parameter between (?:^|&) and (?:&|$), as in (?:^|&)p=42(?:&|$)"
 
-// MissesQueries returns the cause and a remedy if e plainly does not match the queries that it was
-// written for, and "" otherwise. offset is as for NeverMatches.
-func (e *Expr) MissesQueries() (problem string, offset int) {
-	if strings.HasPrefix(e.Prefix(), "?") {
-		return `begins with a "?", but it sees the query without that: remove it, and write the rest ` + ForParameter, strings.Index(e.text, `\?`)
-	}
-	isAbsent := func(r rune) bool { return r <= ' ' || r >= 0x7f }
-	for _, part := range e.parts {
-		i := slices.IndexFunc(part.Rune, isAbsent)
-		if part.Op != syntax.OpLiteral || i < 0 {
-			continue
-		}
-		leftover, leftoverAt := e.explainLeftover(slip.Regex)
-		if leftover != "" {
-			return "can never match, because " + leftover, leftoverAt
-		}
-		r, offset := e.asWritten(part.Rune[i])
-		spelling := string(escape.AppendQueryText(nil, string(r)))
-		if r == ' ' {
-			spelling = `(?:%20|\+)`
-		}
-		return "can never match, because it sees the escaped query: " + e.EscapeRemedy(r, spelling), offset
-	}
-	return "", -1
-}
-
 // asWritten finds r in the text of e. Under (?i) the parser may have changed its case.
 func (e *Expr) asWritten(r rune) (written rune, offset int) {
 	offset = strings.IndexFunc(e.text, func(c rune) bool { return strings.EqualFold(string(c), string(r)) })
@@ -215,6 +190,16 @@ func (e *Expr) EscapeRemedy(r rune, spelling string) string {
 		return e.respell(r, spelling) + "; besides, " + joinAccent
 	}
 	return e.respell(r, spelling)
+}
+
+// SeparateAccent returns a problem with its remedy if e has an accent apart from its letter, and "" otherwise. It is for an expression on a query.
+func (e *Expr) SeparateAccent() (problem string, offset int) {
+	offset = strings.IndexFunc(e.text, isSeparateAccent)
+	if offset < 0 {
+		return "", -1
+	}
+	r, _ := utf8.DecodeRuneInString(e.text[offset:])
+	return quote(e.text) + " may miss what it is for, because " + e.EscapeRemedy(r, string(escape.AppendQuery(nil, string(r)))), offset
 }
 
 // respell says what to write for r. An escape has several characters, so a repeat would take only

@@ -44,14 +44,9 @@ func TestFollowingTheRemedyForAnEscapeMatchesWhatWasMeant(t *testing.T) {
 		{"^/a<b$", "/a%3Cb", "/ab"},
 		{"^/a<+b$", "/a%3C%3Cb", "/a%3CCb"},
 		{"^/c#+$", "/c%23%23", "/c%233"},
-		{"^q=ä-ä*$", "q=%C3%A4-", "q=%C3%A4-%C3%A"},
-		{"^q=a b *$", "q=a+b%20+", "q=a%20b%2"},
 	} {
 		e := parse(t, c.text)
 		reason, _ := e.NeverMatches()
-		if strings.HasPrefix(c.text, "^q=") {
-			reason, _ = e.MissesQueries()
-		}
 		advice := respelling.FindStringSubmatch(reason)
 		require.NotNil(t, advice, "%s: %s", c.text, reason)
 		mended := regexp.MustCompile(strings.ReplaceAll(c.text, advice[2], advice[1]))
@@ -78,9 +73,8 @@ func TestASeparateAccentIsNamed(t *testing.T) {
 	} {
 		e := parse(t, text)
 		inPath, _ := e.NeverMatches()
-		inQuery, _ := e.MissesQueries()
-		if strings.Contains(inPath, "accent") != want || strings.Contains(inQuery, "accent") != want {
-			t.Errorf("%+q: got %q and %q", text, inPath, inQuery)
+		if strings.Contains(inPath, "accent") != want {
+			t.Errorf("%+q: got %q", text, inPath)
 		}
 	}
 }
@@ -90,10 +84,6 @@ func TestACurlyQuoteAroundAnExpressionIsNamed(t *testing.T) {
 		reason, at := parse(t, text).NeverMatches()
 		if !strings.Contains(reason, "the curly quote") || at != offset {
 			t.Errorf("%s: got %q at %d", text, reason, at)
-		}
-		reason, at = parse(t, text).MissesQueries()
-		if !strings.Contains(reason, "the curly quote") || at != offset {
-			t.Errorf("%s for a query: got %q at %d", text, reason, at)
 		}
 	}
 	for _, text := range []string{"/l’été", "/kids’", "^/café$"} {

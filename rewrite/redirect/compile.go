@@ -125,8 +125,8 @@ type compiler struct {
 }
 
 type expressionKey struct {
-	text       string
-	isVerbatim bool
+	text                  string
+	isVerbatim, isOfQuery bool
 }
 
 func (c *compiler) isFull() bool { return c.expressions > maxExpressions || c.size > maxSize }
@@ -231,7 +231,7 @@ func (c *compiler) parseExpression(field, text string, of *subject) (*expression
 		c.fail(field, offset, explained)
 		return nil, nil
 	}
-	key := expressionKey{text, of.isVerbatim}
+	key := expressionKey{text, of.isVerbatim, of == ofQuery}
 	e := c.known[key]
 	if e == nil {
 		e, err = newExpression(parsed, &c.pricer, of, c.spellings)

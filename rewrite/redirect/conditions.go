@@ -83,7 +83,7 @@ func (c *compiler) parseHeaders(key string, headers map[string]string, mustMatch
 
 func (c *compiler) compileConditions(all *conditions) {
 	for i, e := range all.query {
-		c.check(queryField(i), e.source, e.compile(c.pricer.Cache))
+		c.check(queryField(i), e.written, e.compile(c.pricer.Cache))
 	}
 	for _, h := range all.headers {
 		c.check(h.field, h.value.source, h.value.compile(c.pricer.Cache))

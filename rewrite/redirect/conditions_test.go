@@ -4,6 +4,7 @@ package redirect_test
 
 import (
 	"fmt"
+	"net/http/httptest"
 	"slices"
 	"strings"
 	"testing"
@@ -14,6 +15,7 @@ import (
 	"github.com/readdress/readdress/internal/inspect/inredirect"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/redirect"
+	"github.com/readdress/readdress/rewrite/rewritehttp"
 )
 
 func TestAnyHost(t *testing.T) {
@@ -176,4 +178,57 @@ func TestAnAnswerStandsIfItsVaryIsBeyondTheBudget(t *testing.T) {
 	require.NoError(t, err)
 	assert.Equal(t, redirect.Answer{Status: 410}, got)
 	assert.Equal(t, []string{"Accept", "Dnt"}, vary)
+}
+
+func matchesQuery(t *testing.T, expr, query string) bool {
+	list, err := redirect.Compile([]redirect.Rule{{Query: []string{expr}, To: "/new?"}}, nil)
+	require.NoError(t, err)
+	answer, err := list.Find(rewrite.URL{Path: "/", RawQuery: query})
+	require.NoError(t, err)
+	return answer.Rule == 0
+}
+
+func TestAQueryMatchesInTheSpellingsOfClients(t *testing.T) {
+	for _, c := range []struct{ expr, hits, misses string }{
+		{`^c=büro$`, "c=büro c=b%C3%BCro c=b%c3%bcro", "c=buro c=b%C3ro c=b%C3%9Cro"},
+		{`(?i)^c=ü+$`, "c=ü%c3%9c%C3%BC", "c=%C3%BCC c=u"},
+		{`^c=b%C3%bcro$`, "c=b%C3%BCro c=b%c3%bcro", "c=büro c=B%C3%BCro"},
+		{`^q=a b *$`, "q=a+b q=a%20b+%20", "q=a%2Bb q=ab q=a+b%2"},
+		{`^q=\Qé *%2f\E$`, "q=%C3%A9+*%2F", "q=%C3%A9%2F"},
+		{`^q=[a-c\s|ä]{2}$`, "q=a+ q=%09| q=%c3%a4%0a", "q=%7Ca q=%61b q=%20"},
+		{`^q=[^&]{3}$`, "q=%20 q=a+b", "q=a%20b"},
+		{`^q=c\+\+$`, "q=c++", "q=c%20%20 q=c%2B%2B"},
+		{`^next=/a\?\{b\}$`, "next=/a?{b}", "next=/a%3F%7Bb%7D"},
+		{`^q=[\w ]{1,1000}$`, "q=a+b%20c", "q=a.b"}, // which is larger than the limit only with its escapes
+		{`(?i)^k$`, "k K", "+"},
+	} {
+		for query := range strings.FieldsSeq(c.hits) {
+			assert.True(t, matchesQuery(t, c.expr, query), "%s for %s", c.expr, query)
+		}
+		for query := range strings.FieldsSeq(c.misses) {
+			assert.False(t, matchesQuery(t, c.expr, query), "%s for %s", c.expr, query)
+		}
+	}
+}
+
+func TestAHeaderIsNotReadAsAQueryWithTheSameExpression(t *testing.T) {
+	const expr = `^a b$`
+	list, err := redirect.Compile([]redirect.Rule{{Query: []string{expr}, Headers: map[string]string{"X-A": expr}, To: "/new?"}}, nil)
+	require.NoError(t, err)
+	for value, want := range map[string]int{"a b": 0, "a+b": -1} {
+		r := httptest.NewRequest("GET", "/", nil)
+		r.Header.Set("X-A", value)
+		answer, err := list.FindRequest(rewrite.URL{Path: "/", RawQuery: "a+b"}, rewritehttp.Of(r))
+		require.NoError(t, err)
+		assert.Equal(t, want, answer.Rule, value)
+	}
+}
+
+func TestLintQuotesAQueryAsItIsWritten(t *testing.T) {
+	list, err := redirect.Compile([]redirect.Rule{{Query: []string{`q=é%2F$’`}, To: "/new?"}}, nil)
+	require.NoError(t, err)
+	findings := list.Lint()
+	require.Len(t, findings, 1)
+	assert.ErrorContains(t, findings[0], "curly quote")
+	assert.Equal(t, len(`q=é%2F$`), findings[0].Offset)
 }

@@ -12,9 +12,10 @@ import (
 // An expression is a compiled regular expression, which all rules with the same text share.
 type expression struct {
 	automata.Priced
-	source string // for a path, changed to match escapes
-	uses   int32  // by the rules of the list
-	mayCut bool   // a target may separate the characters of an escape that it captures
+	source  string // for a path or a query, changed to match escapes
+	written string // only for a query or a header
+	uses    int32  // by the rules of the list
+	mayCut  bool   // a target may separate the characters of an escape that it captures
 }
 
 // A subject is the part of a request that an expression is matched against.
@@ -60,8 +61,15 @@ var anyOpening = &regex.Openings{List: []regex.Opening{{}}}
 
 func newExpression(parsed *regex.Expr, pricer *regex.Pricer, of *subject, s spellings) (*expression, error) {
 	if of.isVerbatim {
-		price, err := pricer.Price(parsed, 0)
-		return &expression{Openings: anyOpening, Price: price, source: parsed.String(), mayCut: parsed.NamesPartOfEscape()}, err
+		e := &expression{Openings: anyOpening, written: parsed.String(), mayCut: parsed.NamesPartOfEscape()}
+		var err error
+		if of == ofQuery {
+			parsed, e.Price, err = pricer.PriceForQueries(parsed)
+		} else {
+			e.Price, err = pricer.Price(parsed, 0)
+		}
+		e.source = parsed.String()
+		return e, err
 	}
 	spelled, err := parsed, error(nil)
 	if s == bothSpellings {

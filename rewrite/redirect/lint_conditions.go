@@ -24,7 +24,7 @@ func (l *List) findMistakenConditions(exprs *regex.Cache) (found rewrite.RuleErr
 			}
 		}
 		for j, e := range all.query {
-			problem, offset := mistakeInQuery(exprs.Valid(e.source))
+			problem, offset := mistakeInQuery(exprs.Valid(e.written))
 			report(queryField(j), problem, offset)
 		}
 		for _, h := range all.headers {
@@ -41,11 +41,11 @@ func mistakeInQuery(expr *regex.Expr) (problem string, offset int) {
 	if text[0] == '!' {
 		return negation(text, ofQuery), 0
 	}
-	problem, offset = expr.MissesQueries()
-	if problem == "" {
-		return "", -1
+	if strings.HasPrefix(expr.Prefix(), "?") {
+		problem = ` begins with a "?", but it sees the query without that: remove it, and write the rest ` + regex.ForParameter
+		return quote(text) + problem, strings.Index(text, `\?`)
 	}
-	return quote(text) + " " + problem, offset
+	return expr.SeparateAccent()
 }
 
 // mistake is like mistakeInQuery.

@@ -35,7 +35,7 @@ func (l *List) findLeftovers(others rewrite.RuleErrors) (found rewrite.RuleError
 			continue
 		}
 		for j, e := range r.conditions.query {
-			check(queryField(j), e.source, slip.Regex)
+			check(queryField(j), e.written, slip.Regex)
 		}
 		for _, h := range r.conditions.headers {
 			check(h.field, h.value.source, slip.Value)

@@ -75,7 +75,8 @@ type Rule struct {
 
 	// Query has regular expressions, all of which must match somewhere in the query. They see it as the
 	// client sent it, without the "?" and with its escapes, so write (?:^|&)p=42(?:&|$) for one
-	// parameter, and ^$ for no query at all.
+	// parameter, and ^$ for no query at all. A space, a control or a character such as ü also matches its escapes,
+	// and a space a "+". An escape such as %2F matches in either case.
 	//
 	// To can insert their named groups. Such a capture goes into the query as it is. In the path it is
 	// escaped as by [rewrite.RewriteURL], but keeps its slashes. The rule does not match if that would
