@@ -21,7 +21,7 @@ import (
 var input = &rewrite.Input{MergeSlashes: true}
 
 func handler(table *route.Table[redirect]) http.HandlerFunc {
-	tested := testedNames(table)
+	tests := testsOf(table)
 	return func(w http.ResponseWriter, r *http.Request) {
 		found, _, err := routehttp.Route(table, nil, input, r)
 		if err != nil {
@@ -32,7 +32,7 @@ func handler(table *route.Table[redirect]) http.HandlerFunc {
 			http.Error(w, "this page has been removed", found.status)
 			return
 		}
-		w.Header().Set("Location", withCampaign(found.location, r.URL.RawQuery, tested))
+		w.Header().Set("Location", found.locationFor(r, tests))
 		w.WriteHeader(found.statusFor(r.Method))
 	}
 }

@@ -30,8 +30,8 @@ func TestHeavyRedirects(t *testing.T) {
 	require.NoError(t, err)
 
 	for target, want := range map[string]string{
-		"/old/about?a=1":                "301 /about",
-		"/index.php?lang=en&p=42":       "301 /posts/hello",
+		"/old/about?a=1":                "301 /about?a=1",
+		"/index.php?lang=en&p=42":       "301 /posts/hello?lang=en",
 		"http://blog.example/":          "301 https://shop.example/blog#top",
 		"http://blog.example/old/about": "301 /about",
 		"/gr%C3%B6%C3%9Fe":              "301 /user%20guide.pdf?a=b%20c",
@@ -134,27 +134,72 @@ func TestAFaultyFirstRowIsNoHeading(t *testing.T) {
 	assert.ErrorContains(t, err, "line 1")
 }
 
-func TestMethodsCampaignsAndStars(t *testing.T) {
+func TestMethodsAndStars(t *testing.T) {
 	const file = "from,to,status\n/a,/b#top,\n/form,/thanks,301\n/signed,https://files.example/m?sig=1,\n/c?utm_content=x,/d,\n" +
 		"/signs/%2A,/times,\n/fixed/%2A,/fixed/*,\n/t/%7Bid%7D,/braces,\n"
 	table, err := build(read([]byte(file)))
 	require.NoError(t, err)
 	for request, want := range map[string]string{
-		"HEAD /a":    "301 /b#top",
-		"POST /a":    "308 /b#top",
-		"POST /form": "301 /thanks",
-		"GET /a?token=1&utm_source=a%20b&gclid=2;token=1": "301 /b?utm_source=a%20b&gclid=2%3Btoken=1#top",
-		"GET /a?utm_%63ontent=y&fbclid=1":                 "301 /b?fbclid=1#top",
-		"GET /signed?utm_source=mail":                     "301 https://files.example/m?sig=1",
-		"GET /signs/*":                                    "301 /times",
-		"GET /signs/%2a":                                  "301 /times",
-		"GET /fixed/*":                                    "404 ",
-		"GET /t/%7Bid%7D":                                 "301 /braces",
+		"HEAD /a":                     "301 /b#top",
+		"POST /a":                     "308 /b#top",
+		"POST /form":                  "301 /thanks",
+		"GET /signed?utm_source=mail": "301 https://files.example/m?sig=1",
+		"GET /signs/*":                "301 /times",
+		"GET /signs/%2a":              "301 /times",
+		"GET /fixed/*":                "404 ",
+		"GET /t/%7Bid%7D":             "301 /braces",
 	} {
 		method, target, _ := strings.Cut(request, " ")
 		w := httptest.NewRecorder()
 		handler(table)(w, httptest.NewRequest(method, target, nil))
 		assert.Equal(t, want, fmt.Sprint(w.Code, " ", w.Header().Get("Location")), request)
+	}
+}
+
+func TestWhichParametersFollowARedirect(t *testing.T) {
+	const file = "from,to\n/path,/new#top\n/own,https://A.example:443/new\n/plain,http://a.example/new\n/port,https://a.example:8443/new\n" +
+		"/other,https://b.example/new\n/drop,/new?\n/c?utm_content=x&id=1,/new\n/to-c,/x/..//%63\n/to-c-elsewhere,https://b.example/c\n"
+	table, err := build(read([]byte(file)))
+	require.NoError(t, err)
+	const query, campaign = "token=1;a&utm_%63ontent=y&gclid=2;b=1", "utm_%63ontent=y&gclid=2%3Bb=1"
+	for target, want := range map[string]string{
+		"/path?" + query:                     "/new?" + query + "#top",
+		"/own?" + query:                      "https://A.example:443/new?" + query,
+		"/plain?" + query:                    "http://a.example/new?" + campaign,
+		"/port?" + query:                     "https://a.example:8443/new?" + campaign,
+		"/other?" + query:                    "https://b.example/new?" + campaign,
+		"/drop?" + query:                     "/new?",
+		"/c?id=1&utm_content=x&%69d=2&q=a+b": "/new?q=a+b",
+		"/to-c?" + query:                     "/x/..//%63?token=1;a&gclid=2;b=1",
+		"/to-c-elsewhere?" + query:           "https://b.example/c?gclid=2%3Bb=1",
+		"/path?%zz=1&a=%zz&b=é":              "/new?a=%zz&b=%C3%A9#top",
+		"/path?":                             "/new#top",
+	} {
+		w := httptest.NewRecorder()
+		handler(table)(w, httptest.NewRequest("GET", "http://a.example"+target, nil))
+		assert.Equal(t, want, w.Header().Get("Location"), target)
+	}
+}
+
+func TestAColumnThatLimitsItsRowsIsRefused(t *testing.T) {
+	for file, column := range map[string]string{
+		"FromBase,FromQuerystring,To\n/team,item=1,/ann\n/plain,,/new":                "FromQuerystring",
+		"from,query,to\n/team,item=1,/ann":                                            "query",
+		"source_host,from,to\nde.example,/a,/b\nfr.example,/c,/d":                     "source_host",
+		"from,to,Is active?\n/a,/b,yes\n/c,/d,":                                       "Is active?",
+		"from,to,enabled\n/a,/b,TRUE\n/c,/d,FALSE":                                    "enabled",
+		"from,to,enabled,domain\n/a,/b,TRUE,a.example\n# off\n/c,/d,true,A.example":   "",
+		"domain,from,to\na.example,https://A.example/x,/y\n,/z,/y":                    "",
+		"from,query,to\n/team?item=1,item=1,/ann":                                     "",
+		"from,to,referring domain,preserve_query_string\n/a,/b,x,TRUE\n/c,/d,y,FALSE": "",
+		"from,to,enabled": "",
+	} {
+		_, err := build(read([]byte(file)))
+		if column == "" {
+			assert.NoError(t, err, file)
+		} else {
+			assert.ErrorContains(t, err, fmt.Sprintf("line 1: the column %q seems to limit its rows, but is not read: delete the rows", column))
+		}
 	}
 }
 

@@ -3,7 +3,9 @@
 package sheet
 
 import (
+	"fmt"
 	"log"
+	"regexp"
 	"slices"
 	"strings"
 )
@@ -38,11 +40,34 @@ func Read(data []byte) (list List, faults []error) {
 		return List{}, append(f.faults, err)
 	}
 	list.From, list.To = s.describe(c.from), s.describe(c.to)
-	for _, r := range s.settleComments(f.comments, c) {
+	s.list = s.settleComments(f.comments, c)
+	for _, r := range s.list {
 		status := statusText.ReplaceAllString(r.cell(c.status), "$1")
 		list.Rows = append(list.Rows, Row{r.line, r.cell(c.from), r.cell(c.to), status, isCut(r, c)})
 	}
-	return list, f.faults
+	return list, append(f.faults, s.checkNarrowing(c)...)
+}
+
+// narrowing matches the letters of a name under which other tools keep a row's query, its host or its switch.
+var narrowing = regexp.MustCompile(`^(?:from|old|source|src|origin|original|request|match|url|is)*` +
+	`(?:query(?:string)?|host(?:name)?|domain(?:name)?|(?:en|dis)abled|(?:in)?active)$`)
+
+// checkNarrowing reports such columns. Skipping one would redirect clients for whom a row is not meant.
+func (s sheet) checkNarrowing(c columns) (faults []error) {
+	for column, name := range s.header.cells {
+		narrows := func(r row) bool {
+			return strings.Contains(r.cell(column), "=") || !strings.EqualFold(r.cell(column), s.list[0].cell(column))
+		}
+		isNotInAddress := func(r row) bool {
+			return !strings.Contains(strings.ToLower(r.cell(c.from)), strings.ToLower(r.cell(column)))
+		}
+		isSkipped := !c.isRead(column) && narrowing.MatchString(gap.ReplaceAllString(strings.ToLower(name), ""))
+		if isSkipped && slices.ContainsFunc(s.list, narrows) && slices.ContainsFunc(s.list, isNotInAddress) {
+			faults = append(faults, fmt.Errorf("line %d: the column %q seems to limit its rows, but is not read: "+
+				"delete the rows that are not in force, move each host or query into its old address, and then remove the column", s.header.line, name))
+		}
+	}
+	return faults
 }
 
 func isCut(r row, c columns) bool {
