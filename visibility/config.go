@@ -213,6 +213,9 @@ func (c *Config) UnmarshalYAML(unmarshal func(any) error) error {
 	}
 	err = n.Decode(reflect.TypeFor[configForm](), nil, c.UnmarshalJSON)
 	faults, _ := errors.AsType[Errors](err)
+	if located, ok := errors.AsType[*yamlread.Error](err); ok && len(faults) > 0 {
+		located.Named = faults[0].Path
+	}
 	// A top-level key that resembles none of a Config may belong to a struct that embeds the Config.
 	if slices.ContainsFunc(faults, (*Error).isForeignKey) {
 		return n.AdviseEmbedder(err, "visibility.Config")

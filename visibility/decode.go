@@ -41,8 +41,9 @@ import (
 //     defaultConfig, has a dotted key such as "serviceEntryVisibility.defaultVisibility", or is called
 //     defaultExportTo, which is only the name of the Go field.
 //
-// A defaultServiceExportTo or matchingRules that is null restricts nothing. YAML libraries read
-// an unquoted ~ as null, so read YAML with package rewriteyaml, which refuses that.
+// A null is an error if it leaves a policy without rules, or a selector empty, because that would match every
+// namespace. A defaultServiceExportTo that is null restricts nothing. YAML libraries read an unquoted ~ as null,
+// so read YAML with package rewriteyaml, which refuses that.
 //
 // Other Kubernetes objects are errors. So are Istio's ConfigMap without its kind, as
 // a typed client returns it, and the data of one, if the text under mesh names a
@@ -78,7 +79,7 @@ func ParseDefaultExportTo(data []byte) ([]string, error) {
 //   - Unknown fields and matchers are dropped.
 //   - The last of duplicate fields or labels wins, and camelCase wins over
 //     snake_case.
-//   - A null list item or label value is read as empty.
+//   - A null list item, label value or condition is read as empty.
 //   - A level may be a number, and an unknown number means Public.
 //   - A setting is ignored if it is indented below a neighbor, has a dotted key, or is
 //     called defaultExportTo. This warning, [LostRestriction], is also given if the setting
@@ -324,7 +325,19 @@ func (d *decoder) policy(path string, v jsonread.Value) (p Policy) {
 		{"visibility", func(at string, v jsonread.Value) { p.Visibility = d.level(at, v) }},
 		{"matchingRules", func(at string, v jsonread.Value) { p.MatchingRules = readList(d, at, v, wantRule, d.rule) }},
 	})
+	if len(p.MatchingRules) == 0 {
+		d.checkNotNull(path, v, "a condition, as in [{namespaceSelector: {matchLabels: {team: a}}}], since a policy without one matches every namespace", "matchingRules")
+	}
 	return p
+}
+
+// checkNotNull reports the named fields of the object v that are null, as after a key in YAML has lost its value.
+func (d *decoder) checkNotNull(path string, v jsonread.Value, want string, names ...string) {
+	for _, m := range v.Members() {
+		if isNull(m.Value) && slices.ContainsFunc(names, (*member)(&m).hasName) {
+			d.reportNull(joinPath(path, m.Name), "value", want)
+		}
+	}
 }
 
 func (d *decoder) rule(path string, v jsonread.Value) (r MatchRule) {
@@ -342,6 +355,9 @@ func (d *decoder) selector(path string, v jsonread.Value) *LabelSelector {
 			s.MatchExpressions = readList(d, at, v, wantRequirement, d.requirement)
 		}},
 	})
+	if len(s.MatchLabels)+len(s.MatchExpressions) == 0 {
+		d.checkNotNull(path, v, "a condition on a label, since a selector without one matches every namespace", "matchLabels", "matchExpressions")
+	}
 	return s
 }
 

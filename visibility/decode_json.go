@@ -109,6 +109,15 @@ func (d *decoder) reportDuplicate(at, what string) {
 	d.errs.addf(at, "the %s is written twice: %s", what, remedy)
 }
 
+// reportNull records an error for an item or a value that is null, or a warning in lenient mode.
+func (d *decoder) reportNull(at, what, want string) {
+	if d.lenient {
+		d.warn(NullValue, at, "the "+what+" is null, which istiod reads as empty: write "+want)
+		return
+	}
+	d.errs.addf(at, "the %s is null: write %s", what, want)
+}
+
 // readList reads a list by calling read for each item. It treats null as an
 // empty list.
 func readList[T any](d *decoder, path string, v jsonread.Value, wantItem string, read func(path string, v jsonread.Value) T) []T {
@@ -119,11 +128,10 @@ func readList[T any](d *decoder, path string, v jsonread.Value, wantItem string,
 	for i, item := range v.Items() {
 		at := fmt.Sprintf("%s[%d]", path, i)
 		if isNull(item) { // dangerous, because an empty policy matches everything
+			d.reportNull(at, "item", wantItem)
 			if !d.lenient {
-				d.errs.addf(at, "the item is null: write %s", wantItem)
 				continue
 			}
-			d.warn(NullValue, at, "the item is null, which istiod reads as empty: write "+wantItem)
 		}
 		list = append(list, read(at, item))
 	}

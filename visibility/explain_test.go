@@ -3,6 +3,7 @@
 package visibility_test
 
 import (
+	"cmp"
 	"fmt"
 	"testing"
 
@@ -73,7 +74,7 @@ func TestExplain(t *testing.T) {
 		{unknown: visibility.UnknownAll, host: "x.example.com", client: "", found: true, reason: visibility.ClientUnknown, name: "i", policy: 1,
 			hidden: []string{"x.example.com g hidden-none NONE 0"}},
 	} {
-		x := mustIndex(t, mustCompile(t, &config), namespaces, &visibility.IndexOptions{DataPlane: tt.plane, Unknown: tt.unknown}, entries...)
+		x := mustIndex(t, mustCompile(t, &config), namespaces, &visibility.IndexOptions{DataPlane: cmp.Or(tt.plane, visibility.Ambient), Unknown: tt.unknown}, entries...)
 		e := x.Explain(tt.host, tt.client)
 		label := fmt.Sprintf("%d: %s from %q", tt.plane, tt.host, tt.client)
 		assert.Equal(t, tt.found, e.Found, label)

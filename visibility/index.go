@@ -8,6 +8,7 @@ package visibility
 // the slot and then the client's override, and never scans the records.
 
 import (
+	"cmp"
 	"fmt"
 	"hash/maphash"
 	"slices"
@@ -16,20 +17,20 @@ import (
 	"github.com/readdress/readdress/internal/hostname"
 )
 
-// A DataPlane selects the kind of proxy whose visibility rules apply.
+// A DataPlane selects the kind of proxy whose visibility rules apply. The zero DataPlane chooses none; see [NewIndex].
 type DataPlane uint8
 
 const (
-	// Ambient is ztunnel: visibility decides and exportTo is ignored. That does not hold for
-	// waypoints; see the package documentation.
-	Ambient DataPlane = iota
 	// Envoy is sidecars: exportTo decides, and with ApplyToSidecars visibility
 	// caps it.
-	Envoy
+	Envoy DataPlane = iota + 1
 	// Gateway is ingress and egress gateways. It is like Envoy, but does not prefer
 	// a public entry for being in the gateway's namespace. If that entry is a
 	// Service, a ServiceEntry in the same namespace is not preferred either.
 	Gateway
+	// Ambient is ztunnel: visibility decides and exportTo is ignored. That does not hold for
+	// waypoints; see the package documentation.
+	Ambient
 )
 
 // Unknown selects what a client with an unknown namespace ("") can see.
@@ -43,7 +44,7 @@ const (
 
 // IndexOptions configures an Index.
 type IndexOptions struct {
-	DataPlane DataPlane `json:",case:ignore"`
+	DataPlane DataPlane `json:",omitzero,case:ignore" yaml:",omitempty"` // in a file, 0 means Ambient
 	Unknown   Unknown   `json:",case:ignore"`
 	// ClusterDomain is the DNS suffix of the cluster; "" means cluster.local. Dots
 	// around it are ignored, and so is case.
@@ -56,7 +57,7 @@ type IndexOptions struct {
 type Index struct {
 	resolver       *Resolver
 	plane          DataPlane
-	isPlaneAssumed bool // the caller has passed no options, and so has not asked for exportTo to be ignored
+	isPlaneAssumed bool // the caller has chosen no plane, and so has not asked for exportTo to be ignored
 	unknown        Unknown
 	serviceSuffix  string // ".svc." followed by the cluster domain, in lower case
 	seed           maphash.Seed
@@ -81,7 +82,7 @@ type namespace struct {
 // NewIndex indexes entries, which may be in any order. It retains only r. Do not pass
 // entries from namespaces that discoverySelectors exclude.
 //
-// With nil opts the index follows [Ambient]. That ignores exportTo, so an entry which its exportTo or
+// If opts is nil or has no DataPlane, the index follows [Ambient]. That ignores exportTo, so an entry which its exportTo or
 // the mesh's default restricts is then invalid: choose a data plane for it.
 //
 // namespaces maps each namespace to its labels. As in Kubernetes, every namespace
@@ -96,12 +97,11 @@ type namespace struct {
 // With a nil or zero Resolver everything is hidden, including Services. Apart
 // from sorting, the cost is linear in the hosts, addresses and exportTo items.
 func NewIndex(r *Resolver, namespaces map[string]map[string]string, entries []Entry, opts *IndexOptions) (*Index, error) {
-	isPlaneAssumed := opts == nil
-	if isPlaneAssumed {
+	if opts == nil {
 		opts = new(IndexOptions)
 	}
 	var errs Errors
-	if opts.DataPlane > Gateway {
+	if opts.DataPlane > Ambient {
 		errs.addf("options.dataPlane", "unknown data plane %d: use Ambient, Envoy or Gateway", opts.DataPlane)
 	}
 	if opts.Unknown > UnknownAll {
@@ -119,8 +119,8 @@ func NewIndex(r *Resolver, namespaces map[string]map[string]string, entries []En
 	}
 	x := &Index{
 		resolver:       r,
-		plane:          opts.DataPlane,
-		isPlaneAssumed: isPlaneAssumed,
+		plane:          cmp.Or(opts.DataPlane, Ambient),
+		isPlaneAssumed: opts.DataPlane == 0,
 		unknown:        opts.Unknown,
 		serviceSuffix:  ".svc." + cluster,
 		seed:           maphash.MakeSeed(),

@@ -130,9 +130,9 @@ func TestAll(t *testing.T) {
 }
 
 func TestOptionsWithFaults(t *testing.T) {
-	x, err := visibility.NewIndex(visibility.Off(), nil, nil, &visibility.IndexOptions{DataPlane: 3, Unknown: 3, ClusterDomain: "a..b"})
+	x, err := visibility.NewIndex(visibility.Off(), nil, nil, &visibility.IndexOptions{DataPlane: 4, Unknown: 3, ClusterDomain: "a..b"})
 	assert.Nil(t, x)
-	assert.EqualError(t, err, "visibility: options.dataPlane: unknown data plane 3: use Ambient, Envoy or Gateway\n"+
+	assert.EqualError(t, err, "visibility: options.dataPlane: unknown data plane 4: use Ambient, Envoy or Gateway\n"+
 		"visibility: options.unknown: invalid value 3: use UnknownDeny, UnknownPublic or UnknownAll\n"+
 		`visibility: options.clusterDomain: "a..b": byte 2: a label is empty: write one '.' between two labels`)
 }

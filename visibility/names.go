@@ -6,7 +6,7 @@ import "github.com/readdress/readdress/internal/enum"
 
 var (
 	kinds      = enum.Names[Kind]{Type: "visibility.Kind", Names: []string{"ServiceEntry", "Service"}}
-	dataPlanes = enum.Names[DataPlane]{Type: "visibility.DataPlane", Names: []string{"Ambient", "Envoy", "Gateway"}}
+	dataPlanes = enum.Names[DataPlane]{Type: "visibility.DataPlane", Names: []string{Envoy: "Envoy", Gateway: "Gateway", Ambient: "Ambient"}, Zero: Ambient}
 	unknowns   = enum.Names[Unknown]{Type: "visibility.Unknown", Names: []string{"UnknownDeny", "UnknownPublic", "UnknownAll"}}
 )
 
@@ -16,7 +16,7 @@ func (k *Kind) UnmarshalText(text []byte) error { return kinds.ReadText(k, text)
 // UnmarshalJSON reads a name or a number, like [Kind.UnmarshalText].
 func (k *Kind) UnmarshalJSON(data []byte) error { return kinds.ReadJSON(k, data) }
 
-// UnmarshalText reads a name such as Envoy, in any letter case, or a number.
+// UnmarshalText reads a name such as Envoy, in any letter case, or a number. Stored files have 0 for Ambient, so 0 is read as that.
 func (p *DataPlane) UnmarshalText(text []byte) error { return dataPlanes.ReadText(p, text) }
 
 // UnmarshalJSON reads a name or a number, like [DataPlane.UnmarshalText].

@@ -53,7 +53,9 @@ func TestFollowingARemedyRevealsNothing(t *testing.T) {
 		},
 		{"%s", `serviceEntryVisibility: {defaultServiceExportTo: ["."]}`, "move it beside serviceEntryVisibility", `{serviceEntryVisibility: {}, defaultServiceExportTo: ["."]}`, false},
 		{"%s", "defaultConfig: {" + hiding + "}", "check its indentation", "{defaultConfig: {}, " + hiding + "}", false},
-		{"{defaultVisibility: NAMESPACE, policies: [{visibility: PUBLIC, %s}]}", "matchingRules: ~", "give it matchingRules with a label", "matchingRules: [" + teamA + "]", true},
+		{"{defaultVisibility: NAMESPACE, policies: [{visibility: PUBLIC, %s}]}", "matchingRules: []", "give it matchingRules with a label", "matchingRules: [" + teamA + "]", true},
+		{"{defaultVisibility: NAMESPACE, policies: [{visibility: PUBLIC, %s}]}", "matchingRules: ~", "as in [" + teamA + "]", "matchingRules: [" + teamA + "]", true},
+		{selector, "matchLabels: ~", "write a condition on a label", "matchLabels: {team: a}", true},
 		{"serviceEntryVisibility: {applyToSidecars: true, defaultVisibility: %s}", "", "no default and no policy is set", "NAMESPACE", false},
 		{rules, "null", "write a rule with a namespaceSelector", teamA, true},
 		{expressions, "null", "write a key and an operator", "{key: team, operator: In, values: [a]}", true},
@@ -79,11 +81,35 @@ func TestFollowingARemedyRevealsNothing(t *testing.T) {
 	}
 }
 
-func TestAListThatIsNullRestrictsNothing(t *testing.T) {
+func TestAnExportListThatIsNullRestrictsNothing(t *testing.T) {
 	r, complaints := loadYAML(`{defaultServiceExportTo: ~,
-  serviceEntryVisibility: {defaultVisibility: NAMESPACE, policies: [{visibility: PUBLIC, matchingRules: ~}]}}`)
+  serviceEntryVisibility: {defaultVisibility: NAMESPACE, policies: [{visibility: PUBLIC, matchingRules: []}]}}`)
 	require.Contains(t, complaints, "(lost-restriction)")
 	level, _ := r.Resolve(nil)
 	assert.Equal(t, visibility.Public, level)
 	assert.True(t, r.Scope(level, "owner", nil).Everyone())
+}
+
+func TestANullThatLeavesNoConditionIsRefused(t *testing.T) {
+	for rules, path := range map[string]string{
+		`"matching_rules": null`: "policies[0].matching_rules",
+		`"matchingRules": [{"namespaceSelector": {"matchLabels": null}}]`:                                 "policies[0].matchingRules[0].namespaceSelector.matchLabels",
+		`"matchingRules": [{"namespaceSelector": {"matchLabels": {}, "matchExpressions": null}}]`:         "policies[0].matchingRules[0].namespaceSelector.matchExpressions",
+		`"matchingRules": [{"namespaceSelector": {"matchLabels": {"a": "b"}, "matchExpressions": null}}]`: "",
+		`"matchingRules": [{"namespaceSelector": {}}]`:                                                    "",
+		`"matchingRules": []`: "",
+	} {
+		data := []byte(`{"policies": [{"visibility": "PUBLIC", ` + rules + `}]}`)
+		_, err := visibility.ParseConfig(data)
+		_, warnings, lenientErr := visibility.ParseConfigLenient(data)
+		require.NoError(t, lenientErr)
+		if path == "" {
+			assert.NoError(t, err, rules)
+			assert.Empty(t, warnings, rules)
+			continue
+		}
+		assert.ErrorContains(t, err, path+": the value is null: write a condition")
+		require.Len(t, warnings, 1)
+		assert.Equal(t, visibility.NullValue, warnings[0].Code)
+	}
 }

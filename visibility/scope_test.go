@@ -3,12 +3,15 @@
 package visibility_test
 
 import (
+	"encoding/json"
+	"errors"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+	"go.yaml.in/yaml/v3"
 
 	"github.com/readdress/readdress/visibility"
 )
@@ -141,6 +144,19 @@ func TestWithoutADataPlaneARestrictedEntryIsRefused(t *testing.T) {
 		} else {
 			assert.NoError(t, err)
 		}
+		_, withOptions := visibility.NewIndex(visibility.Off(c.byDefault...), nil, entries, &visibility.IndexOptions{ClusterDomain: "corp.local"})
+		assert.Equal(t, err, withOptions, "%v", c)
+	}
+}
+
+func TestAPlaneIsWrittenOnlyIfItWasChosen(t *testing.T) {
+	for _, plane := range []visibility.DataPlane{0, visibility.Ambient, visibility.Envoy, visibility.Gateway} {
+		var fromJSON, fromYAML visibility.IndexOptions
+		written, err := json.Marshal(visibility.IndexOptions{DataPlane: plane})
+		require.NoError(t, errors.Join(err, json.Unmarshal(written, &fromJSON)))
+		written, err = yaml.Marshal(visibility.IndexOptions{DataPlane: plane})
+		require.NoError(t, errors.Join(err, yaml.Unmarshal(written, &fromYAML)))
+		assert.Equal(t, []visibility.DataPlane{plane, plane}, []visibility.DataPlane{fromJSON.DataPlane, fromYAML.DataPlane})
 	}
 }
 

@@ -32,7 +32,7 @@ func TestViewsOfMixedNamespaces(t *testing.T) {
 	}
 	require.NoError(t, json.Unmarshal(data, &vectors))
 	require.NotEmpty(t, vectors.Select)
-	x := &Index{seed: maphash.MakeSeed(), resolver: Off()}
+	x := &Index{seed: maphash.MakeSeed(), resolver: Off(), plane: Ambient}
 	for _, v := range vectors.Select {
 		t.Run(v.ID, func(t *testing.T) {
 			var candidates []*record

@@ -144,7 +144,7 @@ func checkSmallWorld(t *testing.T, data []byte) {
 	f := &reference{
 		resolver:   resolver,
 		namespaces: make(map[string]map[string]string),
-		opts:       visibility.IndexOptions{DataPlane: visibility.DataPlane(s.below(3)), Unknown: visibility.Unknown(s.below(3))},
+		opts:       visibility.IndexOptions{DataPlane: []visibility.DataPlane{visibility.Ambient, visibility.Envoy, visibility.Gateway}[s.below(3)], Unknown: visibility.Unknown(s.below(3))},
 	}
 	x, err := visibility.NewIndex(resolver, nil, nil, &f.opts)
 	require.NoError(t, err)

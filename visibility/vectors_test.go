@@ -346,7 +346,7 @@ func TestVectorsLookups(t *testing.T) {
 			for i := range v.Entries {
 				entries = append(entries, v.Entries[i].entry(t))
 			}
-			var opts visibility.IndexOptions
+			opts := visibility.IndexOptions{DataPlane: visibility.Ambient}
 			switch {
 			case v.Sidecar:
 				opts.DataPlane = visibility.Envoy

@@ -8,13 +8,11 @@ import (
 	"flag"
 	"fmt"
 	"os"
-	"slices"
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
 	"github.com/readdress/readdress/cmd/readdress/internal/lint"
 	"github.com/readdress/readdress/cmd/readdress/internal/mesh"
 	"github.com/readdress/readdress/cmd/readdress/internal/report"
-	"github.com/readdress/readdress/visibility"
 )
 
 func runExplain(env *environment, fs *flag.FlagSet, args []string) (int, error) {
@@ -147,7 +145,7 @@ func explainVisibility(env *environment, c *engine.Config, x *engine.Explanation
 		return fmt.Errorf("-visibility requires manifests, and %s is a rule file", c.Rules.Name)
 	}
 	engine.CheckExportTo(c.Set)
-	m, _, err := loadMesh(env, file, c.Set, visibility.DataPlane(slices.Index(engine.DataPlanes(), plane)))
+	m, _, err := loadMesh(env, file, c.Set, plane)
 	if err != nil {
 		return err
 	}

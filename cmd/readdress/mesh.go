@@ -12,7 +12,7 @@ import (
 )
 
 // loadMesh reads the configuration of a mesh, which is one YAML document.
-func loadMesh(env *environment, file string, set *manifests.Set, plane visibility.DataPlane) (*engine.Mesh, *document.Single, error) {
+func loadMesh(env *environment, file string, set *manifests.Set, plane string) (*engine.Mesh, *document.Single, error) {
 	d, err := readMesh(env, file)
 	if err != nil {
 		return nil, nil, err
@@ -25,7 +25,7 @@ func loadMesh(env *environment, file string, set *manifests.Set, plane visibilit
 // lenient one is read as istiod does.
 func loadWarnings(env *environment, file string, set *manifests.Set, lenient bool) ([]visibility.Warning, *document.Single, error) {
 	if !lenient {
-		m, d, err := loadMesh(env, file, set, visibility.Ambient) // the warnings are the same for all
+		m, d, err := loadMesh(env, file, set, "ambient") // the warnings are the same for all
 		if err != nil {
 			return nil, nil, err
 		}

@@ -39,7 +39,7 @@ func TestDemonstrationFollowsTheConfiguration(t *testing.T) {
 		{"weight: 90", "weight: 30", "25 times: 200 canary.internal"},
 		{`"/v2", "order": 2`, `"/v2", "order": 0`, "got /v2/api/cart?page=2"},
 		{"Visibility: NAMESPACE", "Visibility: PUBLIC", "namespace shop\n    200 ledger.internal"},
-		{", weight: 10", "", "100 times: 200 stable.internal"},
+		{"weight: 10", "weight: 0", "100 times: 200 stable.internal"},
 		{"name: canary.internal", "name: ledger.internal", "10 times: 500"},
 		{"path: /api", "path: /other", "100 times: 404"},
 	} {

@@ -69,7 +69,7 @@ func main() {
 func run(args []string, stdout, stderr io.Writer) error {
 	flags := newFlags("visibility", stderr)
 	file := flags.String("f", "", "read manifests from `file` (default: an embedded demo)")
-	var opts visibility.IndexOptions
+	opts := visibility.IndexOptions{DataPlane: visibility.Ambient}
 	flags.Func("data-plane", "data `plane`: ambient, envoy or gateway (default ambient)", func(s string) (err error) {
 		opts.DataPlane, err = parsePlane(s)
 		return err

@@ -2,6 +2,7 @@
 package enum
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"slices"
@@ -13,6 +14,7 @@ import (
 type Names[T ~int8 | ~uint8] struct {
 	Type  string // with its package, such as route.PathType
 	Names []string
+	Zero  T // what the number 0 is read as
 }
 
 // ReadText sets *out from a name in any letter case, or from a number. It accepts every number
@@ -24,7 +26,7 @@ func (e Names[T]) ReadText(out *T, text []byte) error {
 		return nil
 	}
 	if n, err := strconv.ParseInt(word, 0, 64); err == nil && int64(T(n)) == n {
-		*out = T(n)
+		*out = cmp.Or(T(n), e.Zero)
 		return nil
 	}
 	names := slices.DeleteFunc(slices.Clone(e.Names), func(name string) bool { return name == "" })

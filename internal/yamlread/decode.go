@@ -29,6 +29,9 @@ type Error struct {
 	Line int    // on which the whole value begins; 0 if it is not known
 	Path string // from there to the fault, such as backends[1].weight
 	Err  error
+
+	// Named is a path that Err names itself. Package rewriteyaml, which knows all lines, changes Line to that of this path.
+	Named string
 }
 
 // Error returns the line, the path and the cause.

@@ -163,6 +163,7 @@ func (c *checker) list(n *yaml.Node, t reflect.Type, at place) *yaml.Node {
 	if t.Kind() == reflect.Array && len(n.Content) != t.Len() {
 		c.failf(n, "%s has %d items: write exactly %d", at.subject(), len(n.Content), t.Len())
 	}
+	faults := len(c.faults)
 	items, inList := make([]*yaml.Node, len(n.Content)), at.within("an item")
 	for i, item := range n.Content {
 		isLost := isNull(resolve(item)) && !keepsNull(t.Elem())
@@ -171,6 +172,9 @@ func (c *checker) list(n *yaml.Node, t reflect.Type, at place) *yaml.Node {
 			c.nullItem(item, at)
 		}
 		items[i] = c.value(item, t.Elem(), inList)
+	}
+	if len(c.faults) == faults && !at.inMethod && at.foreignDepth == 0 { // a method may give the weights a default
+		c.checkForgottenWeights(items, withoutPointers(t.Elem()))
 	}
 	return withContent(n, items)
 }

@@ -9,6 +9,7 @@ import (
 	"io"
 	"reflect"
 	"slices"
+	"strconv"
 	"strings"
 
 	"go.yaml.in/yaml/v3"
@@ -37,6 +38,22 @@ func faultAt(n *yaml.Node, format string, args ...any) fault {
 
 func (c *checker) failf(n *yaml.Node, format string, args ...any) {
 	c.faults = append(c.faults, faultAt(n, format, args...))
+}
+
+// lineAt returns the line of the key or item that a path such as policies[0].matchingRules names below n, as far as it exists.
+func lineAt(n *yaml.Node, path string) int {
+	line := n.Line
+	for step := range strings.FieldsFuncSeq(path, func(c rune) bool { return strings.ContainsRune(".[]", c) }) {
+		parent := resolve(n)
+		for i, child := range parent.Content {
+			if parent.Kind == yaml.SequenceNode && strconv.Itoa(i) == step {
+				line, n = child.Line, child
+			} else if parent.Kind == yaml.MappingNode && i%2 == 0 && child.Value == step {
+				line, n = child.Line, parent.Content[i+1]
+			}
+		}
+	}
+	return line
 }
 
 // takeFaults removes the faults from an index on, and returns them.

@@ -63,11 +63,6 @@ var forms = map[string]*form{
 	},
 }
 
-// formOf returns the form of a field of the struct t, or nil.
-func formOf(t reflect.Type, field string) *form {
-	return forms[strings.TrimPrefix(t.PkgPath(), modulePath+"/")+"."+t.Name()+"."+field]
-}
-
 // ourText checks a text in one of this module's fields, and returns it in the form that package yaml reads.
 func (c *checker) ourText(n *yaml.Node, t reflect.Type, at place) *yaml.Node {
 	switch f := at.form; {

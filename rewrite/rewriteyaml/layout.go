@@ -21,8 +21,8 @@ type layout struct {
 type field struct {
 	key    string
 	t      reflect.Type
+	name   string // with its package and struct, such as split.Backend.Weight
 	isOurs bool
-	form   *form // may be nil
 }
 
 func (c *checker) layoutOf(t reflect.Type) *layout {
@@ -43,7 +43,8 @@ func (c *checker) layoutOf(t reflect.Type) *layout {
 		case tag == "-", !f.IsExported() && !(f.Anonymous && isInline):
 		case !isInline:
 			isCallers := f.Name == "Value" && strings.HasPrefix(t.Name(), "Route[") // its type is a parameter
-			l.fields = append(l.fields, field{cmp.Or(key, strings.ToLower(f.Name)), f.Type, isOurs(t) && !isCallers, formOf(t, f.Name)})
+			name := strings.TrimPrefix(t.PkgPath(), modulePath+"/") + "." + t.Name() + "." + f.Name
+			l.fields = append(l.fields, field{cmp.Or(key, strings.ToLower(f.Name)), f.Type, name, isOurs(t) && !isCallers})
 		case inner.Kind() == reflect.Map:
 			l.inlineMap = inner
 		case has(inner, nodeMethodType):

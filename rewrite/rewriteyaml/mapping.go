@@ -194,7 +194,7 @@ func (c *checker) goStruct(n *yaml.Node, t reflect.Type, at place) *yaml.Node {
 		switch f := l.find(m.name(), at.inMethod); {
 		case !c.checkKey(m, stringType, at):
 		case f != nil:
-			inner.isOurs, inner.form = f.isOurs, f.form
+			inner.isOurs, inner.form = f.isOurs, forms[f.name]
 			key, value = renamedKey(m, f.key), c.memberValue(m, f.t, inner)
 		case l.inlineMap != nil:
 			inner.isOurs = false

@@ -60,7 +60,10 @@ func (c *checker) method(n *yaml.Node, t reflect.Type, at place) *yaml.Node {
 	if tr.attempts == 0 { // nothing was checked, as when the method's target comes from the caller's defaults
 		c.needsKnownFields = true
 	}
-	_, isOurError := errors.AsType[*yamlread.Error](err) // t may have our method by embedding one of our types
+	ours, isOurError := errors.AsType[*yamlread.Error](err) // t may have our method by embedding one of our types
+	if isOurError && ours.Named != "" && isOurs(t) {
+		ours.Line = lineAt(tr.node, ours.Named)
+	}
 	switch cause := tr.faultsBehind(err); {
 	case err == nil: // as for {url: a}
 		tr.forgetFailures()

@@ -54,7 +54,7 @@ func (c *checker) checkNumber(n *yaml.Node, decoded reflect.Value, at place) {
 		return
 	}
 	isFloat := n.ShortTag() == "!!float" && !has(decoded.Type(), textMethodType)
-	hasLeadingZero := strings.HasPrefix(strings.TrimLeft(n.Value, "+-"), "0")
+	hasLeadingZero := strings.HasPrefix(strings.TrimLeft(n.Value, "+-"), "0") && n.Value != "0" // which UnmarshalText may read as another number
 	switch {
 	case isDecimal && shown == read:
 	case isFloat && isDecimal && shown != math.Trunc(shown):

@@ -1,6 +1,6 @@
 package rewriteyaml
 
-// Three slips that are valid YAML of the right type, and yet lose what the author has written.
+// Slips that are valid YAML of the right type, and yet lose what the author has written.
 
 import (
 	"reflect"
@@ -68,6 +68,35 @@ func (c *checker) checkJoinedWeight(members []member) {
 		if isUnquoted && joinedWeight.MatchString(value.Value) {
 			c.failf(m.key, "%.64q is %.64q, which seems to include the weight: make that a key of its own, as in weight: 90, "+
 				"or put the text in quotes if it is meant", m.name(), value.Value)
+		}
+	}
+}
+
+// checkForgottenWeights reports the backends without a weight among the checked items of a list, which have the type t.
+// Such a backend gets no requests, which is plainly meant only if the others have 100 percent, or if none gets any.
+func (c *checker) checkForgottenWeights(items []*yaml.Node, t reflect.Type) {
+	if _, readsItself := reflect.PointerTo(t).MethodByName("UnmarshalYAML"); readsItself || t.Kind() != reflect.Struct {
+		return
+	}
+	l := c.layoutOf(t)
+	if f := l.find("weight", true); f == nil || f.name != "split.Backend.Weight" || l.hasInlineMethod {
+		return
+	}
+	var forgotten []*yaml.Node
+	var sum uint64
+	for _, item := range items {
+		var backend struct{ Weight *uint64 }
+		_ = item.Decode(&backend) // it fails only for a text, which the item's UnmarshalText reads
+		switch {
+		case backend.Weight != nil:
+			sum += *backend.Weight
+		case item.Kind == yaml.MappingNode:
+			forgotten = append(forgotten, item)
+		}
+	}
+	for _, item := range forgotten {
+		if sum != 0 && sum != 100 {
+			c.failf(item, "this backend has no weight, and so would get no requests: write its share, as in weight: 1, or weight: 0 if it should get none")
 		}
 	}
 }

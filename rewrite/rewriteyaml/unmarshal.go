@@ -61,6 +61,8 @@ import (
 //   - In one of this module's types, a leading zero changes a number, or a key's value is blank or ~.
 //     The word null is refused for a text, and accepted for a list or an object, because encoders write it.
 //   - A backend has no key weight, but a text without quotes has that word and a number, as after a forgotten colon.
+//   - A split.Backend in a list has no weight, and the other weights add up to neither 100 nor 0. That is accepted
+//     if an UnmarshalYAML of yours reads the backend or its list, since that may set a default.
 //   - A key belongs to a struct of yours that embeds one of this module's types, whose UnmarshalYAML would skip it.
 //   - A key of your own is blank or ~, and its type is one of this module's structs, as with "mesh:".
 //
@@ -68,7 +70,7 @@ import (
 // only the keys that it reads are checked, since a mesh has many others.
 //
 // If a rule, mapping, redirect, entry or visibility.Config is refused by its own UnmarshalYAML, that is the only
-// error for it, and names the line on which it begins.
+// error for it, and names the line on which it begins. For a Config, it names the line of its first fault.
 //
 // A file without content gives an error that wraps [io.EOF], and no other error does. Accept it with [errors.Is]
 // only if the file protects nothing, because an empty visibility.Config makes every service public.

@@ -2,6 +2,7 @@ package rewriteyaml_test
 
 import (
 	"errors"
+	"fmt"
 	"io"
 	"net/http"
 	"os"
@@ -162,7 +163,7 @@ var slips = []slip{
 	{"redirects: [headers: {X-Team: }]", `"X-Team" has no value`, ""},
 	{"entries: [{when: , upstream: 'a:80'}]", `"when" has no value`, ""},
 	{"mesh: {accessLogFile: a, defaultServiceExportTo: ~}", `"defaultServiceExportTo" is ~`, "mesh: {defaultServiceExportTo: ['~']}"},
-	{"mesh: {policies: [{visibility: PUBLIC, matchingRules: }]}", `"matchingRules" has no value`, ""},
+	{"mesh: {policies: [{visibility: PUBLIC, matchingRules: }]}", "matchingRules: the value is null: write a condition", ""},
 	{"mesh: {spec: {mesh_config: {service_entry_visibility: }}}", `"service_entry_visibility" has no value`, ""},
 	{"mesh: {istiod: {pilot: {meshConfig: }}}", `"meshConfig" has no value`, ""},
 	{"mesh: {defaultexportto: }", `"defaultexportto" has no value`, ""},
@@ -368,5 +369,64 @@ func TestATargetThatCannotBeFilledIsAnError(t *testing.T) {
 		`unsupported flag "unknown"`:                    new(badTag),
 	} {
 		assert.ErrorContains(t, rewriteyaml.Unmarshal([]byte("a: 1"), target), want)
+	}
+}
+
+func TestAFaultOfAConfigHasItsOwnLine(t *testing.T) {
+	const file = "ratio: 1\nmesh:\n  policies:\n  - visibility: NONE\n  - visibility: PUBLIC\n    matchingRules:%s\n"
+	for rest, want := range map[string]string{
+		"":      "line 6: visibility: policies[1].matchingRules: the value is null",
+		" null": "line 6: visibility: policies[1].matchingRules: the value is null",
+		"\n    - namespaceSelector:\n        matchLabels: null": "line 8: visibility: policies[1].matchingRules[0].namespaceSelector.matchLabels: the value is null",
+	} {
+		assert.ErrorContains(t, rewriteyaml.Unmarshal(fmt.Appendf(nil, file, rest), defaults()), want)
+	}
+}
+
+func TestADataPlaneOf0IsAmbient(t *testing.T) {
+	var opts visibility.IndexOptions
+	require.NoError(t, rewriteyaml.Unmarshal([]byte("dataPlane: 0"), &opts))
+	assert.Equal(t, visibility.Ambient, opts.DataPlane)
+}
+
+type defaultedBackend struct{ split.Backend }
+
+func (b *defaultedBackend) UnmarshalYAML(unmarshal func(any) error) error {
+	b.Weight = 1
+	return unmarshal(&b.Backend)
+}
+
+type defaultedBackends []split.Backend
+
+func (list *defaultedBackends) UnmarshalYAML(unmarshal func(any) error) error {
+	return unmarshal((*[]split.Backend)(list))
+}
+
+func TestAForgottenWeightIsRefused(t *testing.T) {
+	type withServers struct {
+		split.Backend `yaml:",inline"`
+		Servers       []string
+	}
+	for file, isRefused := range map[string]bool{
+		"- {name: canary, weight: 1}\n- {name: stable}":                  true,
+		"- {name: canary, Weight: '10'}\n- {name: stable, weight: null}": true,
+		"- &a {name: a, weight: 30}\n- {name: b}\n- {<<: *a, name: c}":   true,
+		"- &a {name: a, weight: 50}\n- {name: b}\n- {<<: *a, name: c}":   false,
+		"- {name: canary, weight: 1}\n- {name: stable, weight: 0}":       false,
+		"- {name: canary, weight: 0}\n- {name: stable}":                  false,
+		"- {name: canary}\n- {name: stable}":                             false,
+	} {
+		for _, list := range []any{new([]split.Backend), new([]*withServers)} {
+			err := rewriteyaml.Unmarshal([]byte(file), list)
+			if isRefused {
+				assert.EqualError(t, err, "line 2: this backend has no weight, and so would get no requests: "+
+					"write its share, as in weight: 1, or weight: 0 if it should get none", file)
+			} else {
+				assert.NoError(t, err, file)
+			}
+		}
+	}
+	for _, list := range []any{new([]defaultedBackend), new(defaultedBackends), new([]struct{ Name, Weight string })} {
+		assert.NoError(t, rewriteyaml.Unmarshal([]byte("[{name: stable, weight: 9}, {name: canary}]"), list), "%T", list)
 	}
 }

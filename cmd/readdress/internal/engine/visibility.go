@@ -43,14 +43,14 @@ type Mesh struct {
 	sidecars []string
 }
 
-// DataPlanes returns the name of each [visibility.DataPlane], indexed by its value.
-func DataPlanes() []string {
-	return []string{visibility.Ambient: "ambient", visibility.Envoy: "sidecar", visibility.Gateway: "gateway"}
-}
+var dataPlanes = map[string]visibility.DataPlane{"ambient": visibility.Ambient, "sidecar": visibility.Envoy, "gateway": visibility.Gateway}
+
+// DataPlanes returns the names that [NewMesh] takes for a plane.
+func DataPlanes() []string { return []string{"ambient", "sidecar", "gateway"} }
 
 // NewMesh reads a configuration, which is JSON, and the Namespaces, Services and
 // ServiceEntries of set. Faults of these are problems of the set.
-func NewMesh(config []byte, set *manifests.Set, plane visibility.DataPlane) (*Mesh, error) {
+func NewMesh(config []byte, set *manifests.Set, plane string) (*Mesh, error) {
 	parsed, err := visibility.ParseConfig(config)
 	if err != nil {
 		return nil, err
@@ -59,7 +59,7 @@ func NewMesh(config []byte, set *manifests.Set, plane visibility.DataPlane) (*Me
 	if err != nil {
 		return nil, err
 	}
-	m := &Mesh{Resolver: visibility.Off(exportTo...), plane: DataPlanes()[plane]}
+	m := &Mesh{Resolver: visibility.Off(exportTo...), plane: plane}
 	if parsed != nil {
 		if m.Resolver, err = visibility.Compile(parsed); err != nil {
 			return nil, err
@@ -91,7 +91,7 @@ func NewMesh(config []byte, set *manifests.Set, plane visibility.DataPlane) (*Me
 	for _, o := range set.OfKind("networking.istio.io", "Sidecar") {
 		m.sidecars = append(m.sidecars, o.Source().String())
 	}
-	m.index, err = visibility.NewIndex(m.Resolver, namespaces, entries, &visibility.IndexOptions{DataPlane: plane})
+	m.index, err = visibility.NewIndex(m.Resolver, namespaces, entries, &visibility.IndexOptions{DataPlane: dataPlanes[plane]})
 	if faults, ok := errors.AsType[visibility.Errors](err); ok {
 		for _, f := range faults {
 			if i, field := entryPath(f.Path); i < len(objects) && !strings.HasPrefix(field, "exportTo") { // see CheckExportTo

@@ -17,7 +17,6 @@ import (
 	"github.com/readdress/readdress/internal/document"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/manifests"
-	"github.com/readdress/readdress/visibility"
 )
 
 // A Source is the part of a query that is compiled.
@@ -171,20 +170,20 @@ func (c *compiled) loadManifests(files []File) (err error) {
 }
 
 func (c *compiled) loadMesh(files []File) (warnings []lint.Diagnostic, err error) {
-	plane := slices.Index(engine.DataPlanes(), cmp.Or(c.DataPlane, "ambient"))
+	plane := cmp.Or(c.DataPlane, "ambient")
 	switch {
 	case len(files) == 0:
 		return nil, nil
 	case len(files) > 1:
 		return nil, fmt.Errorf("%s and %s are both mesh configurations: close one", files[0].Name, files[1].Name)
-	case plane < 0:
+	case !slices.Contains(engine.DataPlanes(), plane):
 		return nil, fmt.Errorf("data plane %.64q is unknown: write one of %s", c.DataPlane, strings.Join(engine.DataPlanes(), ", "))
 	}
 	d, err := mesh.Parse(files[0].Name, []byte(files[0].Text))
 	if err != nil {
 		return nil, err
 	}
-	if c.mesh, err = engine.NewMesh(d.JSON, c.config.Set, visibility.DataPlane(plane)); err != nil {
+	if c.mesh, err = engine.NewMesh(d.JSON, c.config.Set, plane); err != nil {
 		return nil, mesh.Locate(d, err)
 	}
 	warnings = lint.Visibility(d, c.mesh.Warnings, mesh.Fields)
