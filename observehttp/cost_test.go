@@ -31,7 +31,7 @@ func setUps(t testing.TB) []setUp {
 	return []setUp{
 		{"handler", nothing, 2},
 		{"mount", rewritehttp.Mount("/app", nothing), 4},
-		{"pool", rewritehttp.Mount("/app", poolOf(t, stable, proxyTo("web", inMemory))), 11},
+		{"pool", rewritehttp.Mount("/app", poolOf(t, stable, proxyTo("web", inMemory))), 10},
 	}
 }
 
@@ -41,7 +41,7 @@ func ignore(*http.Request, observehttp.Record) {}
 func TestAllocationsOfAnObservedRequest(t *testing.T) {
 	count := func(h http.Handler) float64 {
 		w, r := discardingWriter{}, get("/app/cart")
-		return testing.AllocsPerRun(100, func() { h.ServeHTTP(w, r) })
+		return testing.AllocsPerRun(2000, func() { h.ServeHTTP(w, r) })
 	}
 	for _, s := range setUps(t) {
 		assert.Equal(t, s.added, count(observehttp.Handler(s.next, ignore))-count(s.next), s.name)

@@ -3,6 +3,7 @@ package observehttp_test
 import (
 	"errors"
 	"fmt"
+	"io"
 	"log"
 	"log/slog"
 	"net/http"
@@ -19,13 +20,11 @@ import (
 	"github.com/readdress/readdress/split/splithttp"
 )
 
-// firstIsDown stands in for the network. The first server that it is asked for is down, and is called web-1.
-type firstIsDown struct{ calls int }
+// network stands in for two servers, of which web-1 is down.
+type network struct{}
 
-func (t *firstIsDown) RoundTrip(r *http.Request) (*http.Response, error) {
-	t.calls++
-	r.URL.Host = fmt.Sprint("web-", t.calls)
-	if t.calls == 1 {
+func (network) RoundTrip(r *http.Request) (*http.Response, error) {
+	if r.URL.Host == "web-1" {
 		return nil, errors.New("connection refused")
 	}
 	return &http.Response{StatusCode: http.StatusOK, Body: http.NoBody, Request: r}, nil
@@ -41,20 +40,23 @@ func ExampleLog() {
 	}
 	logger := slog.New(slog.NewTextHandler(os.Stdout, &slog.HandlerOptions{ReplaceAttr: shorten}))
 
-	proxy := rewritehttp.NewProxy(&url.URL{Scheme: "http", Host: "web"})
-	proxy.Transport, proxy.ErrorLog = new(firstIsDown), slog.NewLogLogger(slog.DiscardHandler, slog.LevelInfo)
-	picker, err := split.New([]split.Backend{{Name: "stable", Weight: 1}}, nil)
+	serverAt := func(host string) []*httputil.ReverseProxy {
+		proxy := rewritehttp.NewProxy(&url.URL{Scheme: "http", Host: host})
+		proxy.Transport, proxy.ErrorLog = network{}, log.New(io.Discard, "", 0)
+		return []*httputil.ReverseProxy{proxy}
+	}
+	picker, err := split.New([]split.Backend{{Name: "stable", Weight: 90}, {Name: "canary", Weight: 10}}, nil)
 	if err != nil {
 		log.Fatal(err)
 	}
-	pool := splithttp.Handler(picker, nil, []*httputil.ReverseProxy{proxy, proxy})
+	pool := splithttp.Handler(picker, nil, serverAt("web-1"), serverAt("web-2"))
 	handler := observehttp.Handler(rewritehttp.Mount("/shop", pool), observehttp.Log(logger))
 
 	for _, target := range []string{"/shop/cart?token=secret", "/shop/%2e%2e/admin"} {
 		handler.ServeHTTP(httptest.NewRecorder(), httptest.NewRequest("GET", target, nil))
 	}
 	// Output:
-	// level=INFO path=/shop/cart status=200 version=stable endpoint=web-2 attempts=2 earlier_attempts="web-1: connection refused"
+	// level=INFO path=/shop/cart status=200 version=canary endpoint=web-2 attempts=2 earlier_attempts="web-1: connection refused"
 	// level=INFO path=/shop/%2e%2e/admin status=400 error="rewrite: path has a dot-segment"
 }
 

@@ -12,9 +12,11 @@ package observehttp
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
 	"net/url"
+	"os"
 	"slices"
 	"strings"
 	"time"
@@ -33,11 +35,12 @@ import (
 //
 // Put the Handler around all routers, guards and mounts, so that it sees the client's URL and every refusal. A
 // middleware that copies the request, as Request.WithContext does, hides the Pattern of a router behind it. A second
-// Handler directly around that router restores it, and needs no functions. Tracing, such as otelhttp, goes outside.
+// Handler directly inside that middleware restores it, and needs no functions. Tracing, such as otelhttp, goes outside.
 //
 // next gets a writer that supports [http.ResponseController], [http.Flusher], [http.Hijacker], [io.ReaderFrom] and
 // [http.CloseNotifier] if the underlying writer does. When next returns, the original request gets the Pattern, and
-// the temporary files of an upload are removed.
+// the temporary files of an upload are removed. Path values and parsed forms stay with the copy, which gets only
+// the request trailers that the client has announced.
 //
 // Handler panics if next or one of the functions is nil.
 func Handler(next http.Handler, done ...func(*http.Request, Record)) http.Handler {
@@ -75,7 +78,7 @@ func (x *exchange) finish(r *http.Request, done []func(*http.Request, Record)) {
 		defer panic(failure) // the stack still shows where it began
 	}
 	rec := Record{URL: &x.url, Pattern: x.request.Pattern, BytesIn: x.body.count.Load(), Start: x.start, Duration: time.Since(x.start)}
-	x.notes.Read(rec.addFacts)
+	x.notes.Locked(rec.addFacts)
 	rec.addOutcome(r, &x.writer, failure)
 	httpcopy.Release(&x.request, r, r.MultipartForm)
 	if r.Pattern != rec.Pattern {
@@ -103,31 +106,37 @@ func (rec *Record) addFacts(f *notes.Facts) {
 			rec.Endpoint = t.URL.Host
 		}
 	}
-	// The Pattern of a Handler further in counts, unless it has come back in the request too, perhaps with a Mount's prefix.
+	// If a Handler further in has noted /u/{id}, that replaces an outer router's /app/, but not the /app/u/{id} of a Mount.
 	if _, path, _ := strings.Cut(f.Pattern, "/"); f.Pattern != "" && !strings.HasSuffix(rec.Pattern, "/"+path) {
 		rec.Pattern = f.Pattern
 	}
 }
 
+// aborted is an error that also matches http.ErrAbortHandler.
+type aborted struct{ error }
+
+func (a aborted) Unwrap() []error { return []error{a.error, http.ErrAbortHandler} }
+
 // addOutcome describes the response to r, whose handler has panicked with failure, unless that is nil.
 func (rec *Record) addOutcome(r *http.Request, w *writer, failure any) {
-	// The server also cancels the context if a write fails by its own WriteTimeout.
-	hasLeft := r.Context().Err() == context.Canceled && !httpcopy.IsTimeout(w.err)
-	switch rec.Status = cmp.Or(w.status, http.StatusOK); {
-	case w.status == 0 && hasLeft:
+	// The server cancels the context after its own WriteTimeout too, but does not if sendfile finds the client gone.
+	call, _ := errors.AsType[*os.SyscallError](w.err)
+	hasLeft := (r.Context().Err() == context.Canceled || call != nil && call.Syscall == "sendfile") && !httpcopy.IsTimeout(w.err)
+	rec.Status = cmp.Or(w.status, http.StatusOK)
+	if w.status == 0 && hasLeft {
 		rec.Status = httpcopy.StatusClientLeft
-	case w.status == 0 && failure != nil:
+	} else if w.status == 0 && failure != nil {
 		rec.Status = http.StatusInternalServerError
 	}
 	switch {
 	case failure != nil && failure != http.ErrAbortHandler:
-		rec.Err = fmt.Errorf("observehttp: the handler has panicked with %v: %w", failure, http.ErrAbortHandler)
+		rec.Err = aborted{fmt.Errorf("observehttp: the handler has panicked: %v", failure)}
 	case hasLeft && (failure != nil || w.err != nil || rec.Status == httpcopy.StatusClientLeft):
 		rec.Err = context.Canceled
 	case w.err != nil:
-		rec.Err = fmt.Errorf("observehttp: the response could not be written: %w: %w", w.err, http.ErrAbortHandler)
+		rec.Err = aborted{fmt.Errorf("observehttp: the response has broken off: %w", httpcopy.WithoutURL(w.err))}
 	case failure != nil: // as in a proxy whose backend has hung up
-		rec.Err = fmt.Errorf("observehttp: the response has broken off: %w", http.ErrAbortHandler)
+		rec.Err = aborted{errors.New("observehttp: the response has broken off")}
 	}
 	if r.Method != http.MethodHead { // for which the server discards the body
 		rec.BytesOut = w.count

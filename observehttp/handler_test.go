@@ -4,11 +4,14 @@ package observehttp_test
 
 import (
 	"context"
+	"errors"
 	"io"
 	"net/http"
 	"net/http/httptest"
 	"net/http/httputil"
 	"net/url"
+	"os"
+	"path/filepath"
 	"runtime/debug"
 	"strings"
 	"testing"
@@ -260,4 +263,25 @@ func TestUploadedFilesAreRemoved(t *testing.T) {
 	}), r)
 	_, err := passed.MultipartForm.File["f"][0].Open()
 	assert.Error(t, err)
+}
+
+func TestACanceledDownloadOfAFileIsNoFailureOfOurs(t *testing.T) {
+	file, err := os.Create(filepath.Join(t.TempDir(), "large"))
+	require.NoError(t, err)
+	require.NoError(t, errors.Join(file.Truncate(1<<28), file.Close()))
+	front, nextRecord := serveObserved(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { http.ServeFile(w, r, file.Name()) }))
+	for range 20 {
+		conn := send(t, front, "GET / HTTP/1.1\r\nHost: shop\r\n\r\n")
+		io.CopyN(io.Discard, conn, 100_000)
+		conn.Close()
+		assert.Equal(t, context.Canceled, nextRecord().Err)
+	}
+}
+
+func TestASourceThatFailsBreaksTheResponseOff(t *testing.T) {
+	rec := observe(t, http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		w.(io.ReaderFrom).ReadFrom(io.MultiReader(strings.NewReader("half"), iotest.ErrReader(&url.Error{URL: "/?token=1", Err: errDown})))
+	}), get("/"))
+	assert.EqualError(t, rec.Err, "observehttp: the response has broken off: the server is down")
+	assert.ErrorIs(t, rec.Err, http.ErrAbortHandler)
 }

@@ -21,8 +21,8 @@ import (
 // level is Warn for a 5xx and for a response that has broken off while its client was there, and otherwise Info.
 // A nil logger selects [slog.Default] at the time of each request.
 //
-// A line has no query, no value of a ;jsessionid in a path, and no header but Host. What is not printable is
-// escaped, so that a client cannot forge a line with any slog.Handler, and each value is clipped at 1,024 bytes.
+// A line has no query, no value of a ;jsessionid in a path, no header but Host, and nothing that an error quotes.
+// What is not printable is escaped, so that no client can forge a line, and each value is clipped at 1,024 bytes.
 //
 // If the logger is enabled for Debug, a line also has the backend's path, and the [Record.Rules] without their
 // arguments. That path can have a value which a rule has taken from the query.
@@ -37,12 +37,13 @@ func Log(logger *slog.Logger) func(*http.Request, Record) {
 		}
 		line := appendRequest(make([]slog.Attr, 0, 24), r, &rec)
 		if rec.Err != nil {
-			line = append(line, text("error", rec.Err.Error()))
+			line = append(line, unquoted("error", rec.Err.Error()))
 		}
 		if logger.Enabled(r.Context(), slog.LevelDebug) {
 			line = appendDetails(line, &rec)
 		}
-		logger.LogAttrs(r.Context(), level, "request", slices.DeleteFunc(line, func(a slog.Attr) bool { return a.Key == "" })...)
+		line = slices.DeleteFunc(line, func(a slog.Attr) bool { return a.Key == "" })
+		logger.LogAttrs(r.Context(), level, "request", line...)
 	}
 }
 
@@ -67,7 +68,7 @@ func appendRequest(line []slog.Attr, r *http.Request, rec *Record) []slog.Attr {
 	}
 	last := rec.Attempts[len(earlier)]
 	return append(line, slog.Int("attempts", len(rec.Attempts)), slog.Int("upstream_status", last.Status),
-		slog.Float64("upstream_header_seconds", last.Duration.Seconds()), text("earlier_attempts", strings.Join(earlier, "; ")))
+		slog.Float64("upstream_header_seconds", last.Duration.Seconds()), unquoted("earlier_attempts", strings.Join(earlier, "; ")))
 }
 
 func appendDetails(line []slog.Attr, rec *Record) []slog.Attr {
@@ -94,6 +95,13 @@ func path(key string, u *url.URL) slog.Attr {
 		escaped = sessionID.ReplaceAllString(escaped[:min(len(escaped), maxValueLength)], "$1")
 	}
 	return text(key, escaped)
+}
+
+// quotation matches what an error quotes, such as a header that net/http cannot parse, or a URL.
+var quotation = regexp.MustCompile(`"(?:[^"\\]|\\.?)*"?`)
+
+func unquoted(key, message string) slog.Attr {
+	return text(key, quotation.ReplaceAllString(message[:min(len(message), maxValueLength)], "…"))
 }
 
 // text escapes value as in a Go string if it could end a line or command a terminal. An empty value gives no key.

@@ -1,6 +1,7 @@
 package observehttp_test
 
 import (
+	"bufio"
 	"context"
 	"errors"
 	"fmt"
@@ -131,4 +132,15 @@ func FuzzNoTextCanForgeALineOrMakeItLong(f *testing.F) {
 func TestAValueIsClippedAt1024Bytes(t *testing.T) {
 	path := fmt.Sprint("/", strings.Repeat("a", 2000))
 	assert.Equal(t, path[:1024], logged(get(path), observehttp.Record{}).values["path"])
+}
+
+func TestWhatAnErrorQuotesIsLeftOut(t *testing.T) {
+	for _, response := range []string{"HTTP/1.1 200 OK\r\nSet-Cookie: id=\"SECRET\x01\r\n\r\n", "GET /a;jsessionid=SECRET?b=SECRET HTTP/1.1\r\n\r\n"} {
+		_, err := http.ReadResponse(bufio.NewReader(strings.NewReader(response)), nil)
+		require.ErrorContains(t, err, "SECRET")
+		attempt := observehttp.Attempt{URL: &url.URL{Host: "web"}, Err: err}
+		line := logged(get("/"), observehttp.Record{Err: err, Attempts: []observehttp.Attempt{attempt, attempt}})
+		assert.Regexp(t, `^malformed [\w :]+…$`, line.values["error"])
+		assert.Equal(t, "web: "+line.values["error"], line.values["earlier_attempts"])
+	}
 }

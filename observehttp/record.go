@@ -27,7 +27,7 @@ type Record struct {
 	// Attempts has the last 64 in their order. A request that was refused before it was sent has none.
 	Attempts []Attempt
 
-	// Status is 101 after a hijack. Without a response, it is 499, as in nginx, if the client has left, and
+	// Status is 101 after a hijack without another. Without a response, it is 499, as in nginx, if the client has left, and
 	// otherwise 500 after a panic.
 	Status int
 	// BytesIn and BytesOut count what the handler has read and written of the bodies. They leave out
@@ -36,8 +36,8 @@ type Record struct {
 	Start             time.Time
 	Duration          time.Duration
 
-	// Err says why a handler of this library has refused the request, or why that has failed. It is nil for an
-	// error status of a backend or of your own. It matches [rewrite.ErrRefused] after a refusal, [context.Canceled]
+	// Err says why rewritehttp, redirecthttp, routehttp or splithttp has refused the request, or why that has failed.
+	// It is nil for an error status of a backend or of your own, and can quote what a peer has sent. It matches [rewrite.ErrRefused] after a refusal, [context.Canceled]
 	// if the client has left before or during the response, and [http.ErrAbortHandler] after a panic or if the
 	// response has broken off for another reason. Status is then still the one that was sent.
 	Err error
@@ -52,7 +52,7 @@ type Attempt struct {
 	URL      *url.URL      // what the server was asked for
 	Status   int           // the server's, or 0 if it has sent none
 	Duration time.Duration // until the header of the response, the failure, or the end of the request
-	Err      error         // why there was no response; nil if the request has ended first
+	Err      error         // why there was no response; nil if that is not known
 }
 
 // Rules returns the rules that have changed or refused the URL, in the order in which they ran. They are the steps

@@ -42,7 +42,8 @@ func serve(w http.ResponseWriter, r *http.Request) {
 	routes := table.Load()
 	s, rewritten, err := routehttp.RouteWithPattern(routes, (*service).rules, (*service).pattern, &input, r)
 	if mergingChangesRoute(routes, r, s) {
-		err = rewrite.ErrRefused
+		http.Error(w, "the path has a repeated slash, and another route without it", http.StatusBadRequest)
+		return
 	}
 	if err != nil {
 		status := routehttp.Status(err)

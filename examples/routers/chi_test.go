@@ -4,9 +4,13 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
+	"testing"
 
 	"github.com/go-chi/chi/v5"
+	"github.com/go-chi/chi/v5/middleware"
+	"github.com/stretchr/testify/assert"
 
+	"github.com/readdress/readdress/observehttp"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritehttp"
 	"github.com/readdress/readdress/rewrite/rewritetest"
@@ -77,4 +81,14 @@ func Example_chiBehindRules() {
 
 	show(outer, "/downloads/a")
 	// Output: 200 file a
+}
+
+func TestTheAccessLogGetsTheRouteOfChiFromTheLastMiddleware(t *testing.T) {
+	router := chi.NewRouter()
+	router.Use(middleware.RequestID, func(next http.Handler) http.Handler { return observehttp.Handler(next) })
+	router.Get("/users/{id}", func(http.ResponseWriter, *http.Request) {})
+	var route string
+	handler := observehttp.Handler(router, func(_ *http.Request, rec observehttp.Record) { route = rec.Pattern })
+	handler.ServeHTTP(httptest.NewRecorder(), httptest.NewRequest("GET", "/users/7", nil))
+	assert.Equal(t, "/users/{id}", route)
 }

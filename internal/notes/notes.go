@@ -76,17 +76,17 @@ func of(ctx context.Context) *Notes {
 	return n
 }
 
-// Read calls read under the lock.
-func (n *Notes) Read(read func(*Facts)) {
+// Locked calls use under the lock.
+func (n *Notes) Locked(use func(*Facts)) {
 	n.lock.Lock()
 	defer n.lock.Unlock()
-	read(&n.facts)
+	use(&n.facts)
 }
 
 // Edit changes the Facts of each Handler around r, under the lock.
 func Edit(r *http.Request, change func(*Facts)) {
 	if n := of(r.Context()); n != nil {
-		n.Read(func(*Facts) { n.editAll(change) })
+		n.Locked(func(*Facts) { n.editAll(change) })
 	}
 }
 
@@ -170,12 +170,12 @@ func Answered(res *http.Response) {
 
 // Fail notes why r has failed. If it was refused, its Try does not count, and may have a dummy for an address.
 func Fail(r *http.Request, err error) {
-	to, err := r.URL, cmp.Or(httpcopy.RefusalOf(r), err)
-	if errors.Is(err, rewrite.ErrRefused) {
+	to, cause := r.URL, cmp.Or(httpcopy.RefusalOf(r), err)
+	if errors.Is(cause, rewrite.ErrRefused) {
 		to = nil
 	}
-	End(r.Context(), to, nil, err)
-	Edit(r, func(f *Facts) { f.Err = httpcopy.WithoutURL(err) })
+	End(r.Context(), to, nil, cause)
+	Edit(r, func(f *Facts) { f.Err = httpcopy.WithoutURL(cause) })
 }
 
 // Refuse notes err, and answers 400 with its text.

@@ -74,7 +74,7 @@ func NewProxy(target *url.URL) *httputil.ReverseProxy {
 	upstream := *target
 	proxy := &httputil.ReverseProxy{
 		Rewrite:        func(pr *httputil.ProxyRequest) { prepare(pr, &upstream) },
-		ModifyResponse: unlessRefused(ModifyResponse(nil)),
+		ModifyResponse: receiving(ModifyResponse(nil)),
 		Transport:      sharedTransport{},
 		BufferPool:     sharedBuffers{},
 	}

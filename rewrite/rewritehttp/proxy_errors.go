@@ -30,8 +30,8 @@ func makeUnsendable(out *http.Request, refusal error) {
 	out.URL = &url.URL{Scheme: "http", Host: "127.0.0.1:0", Opaque: "\x00"}
 }
 
-// unlessRefused discards what a transport such as a cache has answered to a refused request, and notes any other response.
-func unlessRefused(modify func(*http.Response) error) func(*http.Response) error {
+// receiving notes a response and modifies it, but discards what a transport such as a cache has answered to a refused request.
+func receiving(modify func(*http.Response) error) func(*http.Response) error {
 	return func(res *http.Response) error {
 		if refusal := httpcopy.RefusalOf(res.Request); refusal != nil {
 			return refusal
