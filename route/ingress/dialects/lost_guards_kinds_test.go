@@ -29,6 +29,9 @@ func ingressRouteText(routes string) string {
 		traefikServiceText("apart", "weighted: {services: [{name: other, port: 80}]}") +
 		traefikServiceText("far", "mirroring: {name: apart, kind: TraefikService}") +
 		traefikServiceText("spare", "failover: {service: {name: other}, fallback: {name: app}}") +
+		traefikServiceText("locked", "weighted: {services: [{name: app, middlewares: [{name: login}]}]}") +
+		traefikServiceText("outer", "mirroring: {name: locked, kind: TraefikService}") +
+		traefikServiceText("half", "weighted: {services: [{name: app}, {name: other, middlewares: [{name: login}]}]}") +
 		middlewareText("ring", "chain: {middlewares: [{name: back}, {name: login}]}") +
 		middlewareText("back", "chain: {middlewares: [{name: ring}]}") +
 		middlewareText("login", "basicAuth: {secret: users}") +
@@ -73,6 +76,15 @@ func TestAnIngressRouteThatGuardsAServedServiceGetsItsFilesRefused(t *testing.T)
 		"{middlewares: [{nmae: login}], services: [{name: app}]}":   true,
 		"{middlewares: null, services: [{name: app}]}":              false,
 		route("back", "app"):                                        true,
+
+		"{services: [{name: app, middlewares: [{name: login}]}]}":                true,
+		"{services: [{name: app, middlewares: [{name: strip}]}]}":                false,
+		"{services: [{name: app}, {name: other, middlewares: [{name: login}]}]}": false,
+		"{services: [{name: locked, kind: TraefikService}]}":                     true,
+		"{services: [{name: outer, kind: TraefikService}]}":                      true,
+		"{services: [{name: half, kind: TraefikService}]}":                       false,
+		route("login", "noop@internal, kind: TraefikService"):                    true,
+		route("strip", "noop@internal, kind: TraefikService"):                    false,
 	} {
 		for _, open := range []string{openIngress, oldIngress, openRoute, proxyText("routes: [{services: [{name: app, port: 80}]}]")} {
 			s, _ := loadText(t, strings.Replace(open, "CLASS", "traefik", 1)+ingressRouteText(routes), nil)
@@ -87,6 +99,42 @@ func TestAnIngressRouteThatGuardsAServedServiceGetsItsFilesRefused(t *testing.T)
 	for _, handled := range []string{"IngressRoute", "staff", "IngressRoute/staff"} {
 		s, _ := loadText(t, openRoute+ingressRouteText(route("login", "app")), &dialects.Options{Handled: []string{handled}})
 		assert.Equal(t, "app", outcomeOf(t, s, "http://shop.example/"), handled)
+	}
+}
+
+func TestTheGuardOfAParentIngressRouteCountsForItsDescendants(t *testing.T) {
+	child := func(metadata, parents, services string) string {
+		const format = "\n---\n{apiVersion: traefik.io/v1alpha1, kind: IngressRoute, metadata: {%s}, spec: {parentRefs: [%s], routes: [{services: [%s]}]}}"
+		return fmt.Sprintf(format, metadata, parents, services)
+	}
+	for children, isRefused := range map[string]bool{
+		child("name: a", "{name: staff}", "{name: app}"):                                                       true,
+		child("name: a", "{name: staff}", "{name: split, kind: TraefikService}"):                               true,
+		child("name: a", "{name: staff}, {name: b}", "") + child("name: b", "{name: a}", "{name: app}"):        true,
+		child("name: a, namespace: b", "{name: staff, namespace: default}", "{name: app, namespace: default}"): true,
+
+		child("name: a, namespace: b", "{name: staff}", "{name: app, namespace: default}"): false,
+		child("name: a", "{name: staff}", "{name: other}"):                                 false,
+		child("name: a", "{name: other}", "{name: app}"):                                   false,
+		"": false,
+	} {
+		s, _ := loadText(t, openRoute+ingressRouteText("{middlewares: [{name: login}]}")+children, nil)
+		assert.Equal(t, isRefused, s.Err() != nil, children)
+		s, _ = loadText(t, openRoute+ingressRouteText("{middlewares: [{name: strip}]}")+children, nil)
+		assert.NoError(t, s.Err(), children)
+	}
+}
+
+func TestSettingsThatKeepNobodyOutCloseNothing(t *testing.T) {
+	const policy = "{apiVersion: %s/v1alpha1, kind: %s, metadata: {name: a}, spec: {targetRefs: [{kind: HTTPRoute, name: a}], %s: {}}}"
+	const timeout = "traefik.ingress.kubernetes.io/router.respondingtimeouts."
+	for _, text := range []string{
+		openRoute + "\n---\n" + fmt.Sprintf(policy, "gateway.nginx.org", "ProxySettingsPolicy", "caching"),
+		openRoute + "\n---\n" + fmt.Sprintf(policy, "gateway.envoyproxy.io", "BackendTrafficPolicy", "admissionControl"),
+		ingressText("web", "traefik", "/", "app", timeout+"readtimeout: 10m, "+timeout+"writetimeout: 10m"),
+	} {
+		s, _ := loadText(t, text, nil)
+		assert.Equal(t, "app", outcomeOf(t, s, "http://shop.example/"), text)
 	}
 }
 

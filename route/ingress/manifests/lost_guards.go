@@ -201,7 +201,7 @@ func (o *Object) mentionsGuard() (found bool) {
 }
 
 // harmlessFields are further settings of a policy that keep no client out, although some refuse requests.
-var harmlessFields = strings.Fields(`rateLimit cors faultInjection accessLog allowGlobalAccess connectionDraining logging
+var harmlessFields = strings.Fields(`rateLimit cors faultInjection admissionControl accessLog allowGlobalAccess connectionDraining logging
 	maxRatePerEndpoint region routingType sessionAffinity sslPolicy timeoutSec`)
 
 // harmlessPolicies are kinds whose fields all keep no client out.

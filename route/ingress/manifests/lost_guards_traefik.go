@@ -19,31 +19,68 @@ func (s *Set) bypassedIngressRoutes() []Problem {
 	if len(s.unreadRoutes) == 0 {
 		return nil
 	}
+	backends, mayGuard := s.backendLinks(), s.middlewareMayGuard()
+	mayBeServed := s.backendMayBeServed(backends)
+	// A route and a reference to a backend can both have Middlewares.
+	hasGuard := func(o *Object, n *document.Node) (found bool) {
+		for key, value := range n.Members() {
+			found = found || names.Mistyped(key.Text(), []string{"middlewares"}) != "" && slices.ContainsFunc(o.refsTo("Middleware", itemsOf(value)), mayGuard)
+		}
+		return found
+	}
+	guardsServed := make(map[ingress.ObjectRef]bool) // the TraefikServices that guard a reference to a served backend
+	for _, o := range s.objects {
+		isBypassed := func(item *document.Node) bool { return hasGuard(o, item) && mayBeServed(o.refTo("Service", item)) }
+		if o.Ref.Kind == "TraefikService" && slices.ContainsFunc(o.backendItems(), isBypassed) {
+			guardsServed[traefikRef(o.Ref)] = true
+		}
+	}
+	leadsToGuard := backends.leadTo(func(ref ingress.ObjectRef) bool { return guardsServed[ref] })
 	var found Set // s must not change once it has been read
-	mayBeServed, mayGuard := s.backendMayBeServed(), s.middlewareMayGuard()
 	for _, o := range s.unreadRoutes {
 		for route := range o.root().Get("spec", "routes").Items() {
-			sharesService := slices.ContainsFunc(o.refsTo("Service", route.Get("services")), mayBeServed)
-			for key, value := range route.Members() {
-				if sharesService && names.Mistyped(key.Text(), []string{"middlewares"}) != "" && slices.ContainsFunc(o.refsTo("Middleware", value), mayGuard) {
-					found.report(ingress.Warning, CodeGuard, o, value, "this IngressRoute is not read, but may guard a Service that other routes serve: write it "+
-						"as an Ingress, or list IngressRoute/%.128s as handled if the proxy enforces its guard or those routes are meant to be open", o.Ref.Name)
-				}
+			isGuarded := hasGuard(o, route)
+			isBypassed := func(item *document.Node) bool {
+				to := o.refTo("Service", item)
+				return (isGuarded || hasGuard(o, item)) && mayBeServed(to) || leadsToGuard(to)
+			}
+			guardsChildren := isGuarded && mayBeServed(traefikRef(o.Ref))
+			if guardsChildren || slices.ContainsFunc(itemsOf(route.Get("services")), isBypassed) {
+				found.report(ingress.Warning, CodeGuard, o, cmp.Or(route.Get("middlewares"), route), "this IngressRoute is not read, but may guard a Service that other routes serve: write it "+
+					"as an Ingress, or list IngressRoute/%.128s as handled if the proxy enforces its guard or those routes are meant to be open", o.Ref.Name)
 			}
 		}
 	}
 	return found.Problems
 }
 
-// backendMayBeServed returns a test for whether a backend leads to one of an Ingress, an HTTPRoute or an HTTPProxy,
-// or to a missing TraefikService. One of another provider, such as api@internal, is not taken to be missing.
-func (s *Set) backendMayBeServed() func(ingress.ObjectRef) bool {
-	served, backends := make(map[ingress.ObjectRef]bool), make(links)
+// backendLinks links each TraefikService to its backends, and each IngressRoute to those of its descendants. A child
+// names its parents in parentRefs, and gets its requests after their Middlewares have run.
+func (s *Set) backendLinks() links {
+	backends := make(links)
 	for _, o := range s.objects {
 		if o.Ref.Kind == "TraefikService" {
-			ref := traefikRef(o.Ref)
-			backends[ref] = append(backends[ref], o.backends()...)
-		} else if slices.Contains(routeKinds, o.Ref.Kind) {
+			backends[traefikRef(o.Ref)] = append(backends[traefikRef(o.Ref)], o.backends()...)
+		}
+	}
+	for _, child := range s.unreadRoutes {
+		// A node between the parents and the child's backends keeps their numbers from multiplying.
+		node := ingress.ObjectRef{Kind: "child", Name: traefikRef(child.Ref).Name}
+		backends[node] = append(append(backends[node], traefikRef(child.Ref)), child.backends()...)
+		for _, parent := range child.refsTo("IngressRoute", itemsOf(child.root().Get("spec", "parentRefs"))) {
+			backends[parent] = append(backends[parent], node)
+		}
+	}
+	return backends
+}
+
+// backendMayBeServed returns a test for whether a backend leads to one of an Ingress, an HTTPRoute or an HTTPProxy,
+// or to a missing TraefikService. One of another provider, such as api@internal, is not taken to be missing.
+// A guard in front of noop@internal, which only answers, keeps its requests from whichever route would be next.
+func (s *Set) backendMayBeServed(backends links) func(ingress.ObjectRef) bool {
+	served := make(map[ingress.ObjectRef]bool)
+	for _, o := range s.objects {
+		if slices.Contains(routeKinds, o.Ref.Kind) {
 			for _, ref := range o.backends() {
 				served[ref] = true
 			}
@@ -53,7 +90,7 @@ func (s *Set) backendMayBeServed() func(ingress.ObjectRef) bool {
 	return backends.leadTo(func(ref ingress.ObjectRef) bool {
 		_, isPresent := backends[ref]
 		isMissing := ref.Kind == "TraefikService" && !isPresent && !strings.Contains(ref.Name, "@")
-		return served[ref] || isMissing && len(served) > 0
+		return served[ref] || (isMissing || ref.Name == "noop@internal") && len(served) > 0
 	})
 }
 
@@ -64,7 +101,7 @@ func (s *Set) middlewareMayGuard() func(ingress.ObjectRef) bool {
 		if o.Ref.Kind == "Middleware" {
 			ref, spec := traefikRef(o.Ref), o.root().Get("spec")
 			guards[ref] = guards[ref] || o.mentionsGuard() || spec.Get("plugin") != nil
-			chains[ref] = append(chains[ref], o.refsTo("Middleware", spec.Get("chain", "middlewares"))...)
+			chains[ref] = append(chains[ref], o.refsTo("Middleware", itemsOf(spec.Get("chain", "middlewares")))...)
 		}
 	}
 	return chains.leadTo(func(ref ingress.ObjectRef) bool {
@@ -76,28 +113,34 @@ func (s *Set) middlewareMayGuard() func(ingress.ObjectRef) bool {
 // backendFields are those with which routes and TraefikServices name their backends.
 var backendFields = strings.Fields("service serviceName services backendRefs resource mirroring fallback")
 
-func (o *Object) backends() (refs []ingress.ObjectRef) {
+func (o *Object) backends() []ingress.ObjectRef { return o.refsTo("Service", o.backendItems()) }
+
+func (o *Object) backendItems() (items []*document.Node) {
 	o.eachField(func(_, name string, value *document.Node) {
 		if slices.Contains(backendFields, name) {
-			refs = append(refs, o.refsTo("Service", value)...)
+			items = append(items, itemsOf(value)...)
 		}
 	})
-	return refs
+	return items
 }
 
-// refsTo is refTo for a list, or for a single item in its place.
-func (o *Object) refsTo(kind string, n *document.Node) (refs []ingress.ObjectRef) {
+// itemsOf returns the items of a list, or a single item that stands in its place.
+func itemsOf(n *document.Node) []*document.Node {
 	if n.Kind() != document.List && n.Kind() != document.Null {
-		refs = append(refs, o.refTo(kind, n))
+		return []*document.Node{n}
 	}
-	for item := range n.Items() {
+	return slices.Collect(n.Items())
+}
+
+func (o *Object) refsTo(kind string, items []*document.Node) (refs []ingress.ObjectRef) {
+	for _, item := range items {
 		refs = append(refs, o.refTo(kind, item))
 	}
 	return refs
 }
 
-// refTo returns the Service or Middleware that n, a name or a reference in o, stands for. A reference to a Service
-// may name a TraefikService instead.
+// refTo returns the Service, Middleware or IngressRoute that n, a name or a reference in o, stands for. A reference
+// to a Service may name a TraefikService instead.
 func (o *Object) refTo(kind string, n *document.Node) ingress.ObjectRef {
 	kind = cmp.Or(names.Mistyped(n.Get("kind").Text(), []string{"TraefikService"}), kind)
 	ref := ingress.ObjectRef{Kind: kind, Namespace: cmp.Or(n.Get("namespace").Text(), o.Ref.Namespace), Name: cmp.Or(n.Get("name").Text(), n.Text())}

@@ -89,7 +89,7 @@ var targetFields = strings.Fields("targetRef targetRefs targetSelectors")
 
 // tuningFields are the settings of traffic policies, mostly Envoy Gateway's, that do not
 // decide who may pass.
-var tuningFields = strings.Fields(`body buffering circuitBreaker clientIPDetection compression compressor connection dns
+var tuningFields = strings.Fields(`body buffering caching circuitBreaker clientIPDetection compression compressor connection dns
 	enableProxyProtocol grpc headers healthCheck http1 http2 http3 httpUpgrade keepAlive loadBalancer mergeType path
 	proxyProtocol requestBuffer responseOverride retry scheme tcpKeepalive telemetry timeout timeouts tls tracing
 	useClientProtocol`)

@@ -41,6 +41,8 @@ var rows = []dialect.Row[*router]{
 	{Name: "router.observability.metrics", Class: class.Harmless, Doc: "Counts requests."},
 	{Name: "router.observability.tracing", Class: class.Harmless, Doc: "Traces requests."},
 	{Name: "router.observability.traceverbosity", Class: class.Harmless, Doc: "The level of detail of traces."},
+	{Name: "router.respondingtimeouts.readtimeout", Class: class.Harmless, Doc: "Limits the time for reading a request."},
+	{Name: "router.respondingtimeouts.writetimeout", Class: class.Harmless, Doc: "Limits the time for writing a response."},
 
 	{Name: "service.serversscheme", On: onService, Class: class.Backend, Type: schemeType, Read: (*router).readScheme, Doc: "The upstream protocol. The default is https for port 443 and ports named https*."},
 	{Name: "service.passhostheader", On: onService, Class: class.Rewrite, Type: dialect.Bool, Read: (*router).readPassHost, Doc: "Sends the client's Host upstream, unless it is false."},
