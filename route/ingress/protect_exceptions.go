@@ -139,10 +139,17 @@ func (c *candidate) withoutCanary() *candidate {
 	return c
 }
 
+// matchesAllOf reports whether c, or its route without a canary's conditions, matches every request of inner.
+func (c *candidate) matchesAllOf(inner *candidate) bool {
+	c = c.withoutCanary()
+	return c.Covers(&inner.Path) && (!c.isConditional() || inner.home.matchOf(c).when == inner.home.matchOf(inner).when)
+}
+
 // copyException returns a route for h that has the path of the exception inner (/admin/logo) and forwards as
-// detour does. It returns nil if the copy would get no requests or be unsafe. A scheme limits the copy to it.
+// detour does. A scheme limits the copy to it. It returns nil if the copy would get no requests, or would forward
+// some that detour does not: a copy of /.*\.php would publish all of /admin/logo.
 func (h *hostRoutes) copyException(inner, detour *candidate, scheme string) *candidate {
-	if scheme != "" && detour.When.Scheme == otherScheme[scheme] {
+	if scheme != "" && detour.When.Scheme == otherScheme[scheme] || !detour.matchesAllOf(inner) {
 		return nil
 	}
 	isSame := func(c *candidate) bool { return c.forwards() && h.matchOf(c) == h.matchOf(inner) }
@@ -151,29 +158,13 @@ func (h *hostRoutes) copyException(inner, detour *candidate, scheme string) *can
 	}
 	copied := h.countedCopyOf(inner, *detour.withoutCanary().Entry)
 	copied.When.Scheme = cmp.Or(scheme, copied.When.Scheme)
-	// Usually the copy is now finished. The loop is for a rare case: inner wins over /admin, but loses to a second
-	// guard. The loop tries each nearby route g as that guard. The copy matches all of /admin/logo even if detour
-	// is only /.*\.php, so it could open g. If no case of the switch fits, detour is broader than g or crosses it,
-	// and g gets a stand-in of its own anyway.
+	// Usually the copy is now finished. The loop is for a rare case: inner wins over /admin, but gets no requests,
+	// because it is a duplicate, or loses to a second guard such as a guarded /.
 	for g := range inner.home.index().Near(inner.Beginning()) {
 		h.work++
-		if inner.isDuplicateOf(g) {
+		guardsAll := g.isProtected() && copied.Exposes(g.Entry) && !g.isConditional() && g.Covers(&inner.Path)
+		if inner.isDuplicateOf(g) || guardsAll && inner.losesTo(g) {
 			return nil
-		}
-		isExposed := g.isProtected() && copied.Exposes(g.Entry) && g.Compare(&inner.Path) != overlap.Apart
-		if !isExposed || !inner.losesTo(g) {
-			continue
-		}
-		switch relation := g.Compare(&detour.Path); {
-		case g.Covers(&inner.Path) && !g.isConditional(): // g is a guarded /, which leaves nothing to inner
-			return nil
-		case detour.Covers(&inner.Path): // detour is /, so the copy forwards nothing new and is safe
-		case relation == overlap.Apart: // g is the Exact /admin/logo/raw, which only the copy reaches: close it
-			standIn := h.countedCopyOf(g, Entry{Closed: CodeBypass})
-			standIn.standIn(g, copied)
-			copied.putBefore(standIn, standIn.When)
-		case relation == overlap.Wider, relation == overlap.Same: // g is /.*\.php too
-			return nil // a stand-in for g would take the detour's own requests
 		}
 	}
 	return copied

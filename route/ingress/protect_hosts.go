@@ -397,8 +397,9 @@ func (p *protector) detour(h *hostRoutes, g, standIn *candidate) (_ *candidate, 
 	switch {
 	case accident != nil, broader == nil: // an accident is the detour; without one or a broader route, this returns nil
 		return accident, scheme, nil
-	case samePath == nil: // the usual detour
-		return broader[0], scheme, nil
+	case samePath == nil: // the usual detour: if possible a route such as /, to which exceptions can be copied
+		i := slices.IndexFunc(broader, func(r *candidate) bool { return r.matchesAllOf(g) })
+		return broader[max(i, 0)], scheme, nil
 	}
 	return nil, "", &competingRoutes{g, scheme, samePath, broader}
 }

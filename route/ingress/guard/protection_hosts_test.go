@@ -258,8 +258,24 @@ func TestExceptionForOneSchemeDoesNotWidenARouteForTheOther(t *testing.T) {
 	assert.Equal(t, []int{200, 500, 500}, r.statuses("http://h/admin/pub", "http://other/admin/pub", "https://other/admin/pub"))
 }
 
+func TestAnExceptionIsCopiedOnlyToARouteThatMatchesAllOfIt(t *testing.T) {
+	const (
+		php  = `- {path: '/.*\.php$', path_type: Regex, upstream: "x:1"}`
+		post = `- {when: {methods: [POST]}, upstream: "x:1"}`
+		all  = `- {upstream: "x:1"}`
+	)
+	for hostless, want := range map[string]int{php: 500, post: 500, all: 200, php + "\n" + all: 200, post + "\n" + all: 200} {
+		r := serveFile(t, hostless+`
+- {host: h, path: /admin, upstream: "x:1", policies: [`+onlyOffice+`]}
+- {host: h, path: /admin/status, upstream: "x:1"}`)
+		got := r.statuses("http://h/admin/status/env", "http://other/admin/status/env", "http://other/admin/status/a.php", "http://other/admin/a.php")
+		assert.Equal(t, []int{200, want, want, 500}, got, hostless)
+	}
+}
+
 // The routes of the host h have random types and priorities. What a guard gets there is not forwarded
-// under an unknown host, and what an open route gets there is, if the route without a host matches it.
+// under an unknown host, and what an open route gets there is, if the route without a host matches all of that
+// route. No guard publishes a path that the route without a host does not match.
 func TestExceptionsHoldUnderAnotherHostAsUnderTheirOwn(t *testing.T) {
 	paths := []string{
 		"path: /admin", "path: /admin/pub", "path: /admin/pub/keys", "path: /admin/pub/keys, path_type: Exact",
@@ -286,10 +302,10 @@ func TestExceptionsHoldUnderAnotherHostAsUnderTheirOwn(t *testing.T) {
 		for target := range strings.FieldsSeq("/admin /admin/x.php /admin/pub /admin/pub/x.php /admin/pub/keys /admin/pub/keys/x.php") {
 			own, other := r.get(outsider, target).Code, r.get(outsider, "http://other"+target).Code
 			switch {
-			case own == 403:
+			case own == 403, onlyPHP && !strings.HasSuffix(target, ".php"):
 				require.NotEqual(t, 200, other, "seed %d: %s in\n%s", seed, target, file)
 				refused++
-			case own == 200 && (!onlyPHP || strings.HasSuffix(target, ".php")):
+			case own == 200 && !onlyPHP:
 				require.Equal(t, 200, other, "seed %d: %s in\n%s", seed, target, file)
 				served++
 			}
