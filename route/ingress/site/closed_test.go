@@ -34,6 +34,11 @@ func TestNoSpellingLeadsAroundAClosedPath(t *testing.T) {
 		"//admin/logo":       0,
 		"//administrator":    0,
 		"/files/a%2Fadmin":   0,
+
+		"/admin%20/x": 400, "/%20admin": 400, "/admin./x": 400, "/admin%2E/x": 400, "/admin.": 400, "/adm%09in": 400, "/ad%0d%0amin": 400,
+		"/admin%00": 400, "/admin%00.png": 400, "/admin.%20.;a/x": 400, "/admin%20%3Ba": 400, "/admin.%2Fx": 400, "/admin%20%5Cx": 400,
+		"/x%2F%20admin": 0, "/x/..%20/admin": 400, "/Admin%20": 400, "/admin%2520": 400, "//x/admin.": 400,
+		"/admin.json": 0, "/admin%20guide": 0, "/wiki/Acme%20Inc./admin": 0, "/.../admin": 0,
 	} {
 		var d site.Decision
 		s.Decide(&d, site.Request{URL: rewrite.URL{Scheme: "http", Host: "shop.example", Path: path}}, nil)

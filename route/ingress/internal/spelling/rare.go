@@ -3,6 +3,7 @@ package spelling
 // Readings that take two servers, or an Input that keeps dot-segments.
 
 import (
+	"cmp"
 	"net/url"
 	"regexp"
 	"slices"
@@ -17,14 +18,17 @@ func RareReadings(p string) (list []string) {
 	if hasDotSegment(p) {
 		list = appendResolved(list, Decode(p))
 	}
+	list = appendUnpadded(list, p)
 	if host, ok := strings.CutPrefix(p, "//"); ok { // Node's new URL takes the x of //x/admin for a host
 		if _, rest, ok := strings.Cut(strings.TrimLeft(host, "/"), "/"); ok {
 			list = append(appendResolved(list, Decode("/"+rest)), Readings("/"+rest, "")...)
+			list = appendUnpadded(list, "/"+rest)
 		}
 	}
 	if strings.Contains(p, "%25") && escapedEscape.MatchString(p) { // each of two servers may decode the path
 		once := escapedEscape.ReplaceAllString(p, "%$1")
 		list = append(appendResolved(list, Decode(once)), Readings(once, Reserved)...)
+		list = appendUnpadded(list, once)
 	}
 	// One server may decode the path, and the next drop its parameters, which a backslash may or may not end.
 	hasSemicolon := strings.Contains(p, ";") || strings.Contains(p, "%3B") || strings.Contains(p, "%3b")
@@ -35,7 +39,31 @@ func RareReadings(p string) (list []string) {
 	return slices.Compact(list)
 }
 
-var escapedEscape = regexp.MustCompile(`%25([[:xdigit:]]{2})`)
+// endOfName matches a slash or a semicolon, or the escape of one of them or of a backslash.
+const endOfName = `(?:[/;]|%2F|%3B|%5C)`
+
+var (
+	escapedEscape = regexp.MustCompile(`%25([[:xdigit:]]{2})`)
+	padding       = regexp.MustCompile(`(?i)%0[09AD]|` + endOfName + `%20|(?:%20|%2E|\.)(?:$|` + endOfName + `)`)
+	decodedName   = regexp.MustCompile(`[^/;]+`)
+	whiteSpace    = strings.NewReplacer("%20", " ", "%09", "", "%0A", "", "%0a", "", "%0D", "", "%0d", "")
+)
+
+// appendUnpadded adds /admin/x for /%20adm%09in./x%00y. Windows and some frameworks drop the outer spaces and the
+// final dots of a name, parsers of URLs drop tabs and line breaks, and NUL ends a string in C.
+func appendUnpadded(list []string, p string) []string {
+	has := func(text string) bool { return strings.Contains(p, text) }
+	mayBePadded := has("%0") || has("%2") || has("./") || has(".;") || has(".%") || strings.HasSuffix(p, ".")
+	if !mayBePadded || !padding.MatchString(p) { // the first is much quicker to tell
+		return list
+	}
+	p, _, _ = strings.Cut(whiteSpace.Replace(backslashes.Replace(Decode(p))), "%00")
+	p = decodedName.ReplaceAllStringFunc(p, func(name string) string {
+		name = cmp.Or(strings.TrimRight(name, ". "), name) // a dot-segment keeps its dots
+		return strings.ReplaceAll(strings.Trim(name, " "), " ", "%20")
+	})
+	return appendResolved(list, loosest(p))
+}
 
 // LastValues returns query as PHP and Rails read the parameters with the given names, which take the last value of a
 // repeated key. Those pairs are put first. A query without such a key is returned without allocating.

@@ -16,4 +16,6 @@ func TestOrdinarySpellingsDoNotAllocate(t *testing.T) {
 	}))
 	assert.Nil(t, paths)
 	assert.Equal(t, query, read)
+	assert.Zero(t, testing.AllocsPerRun(10, func() { paths = RareReadings("/.well-known/a%20b/c%2Bd.tar.gz") }))
+	assert.Nil(t, paths)
 }
