@@ -68,7 +68,7 @@ func parseFlags() *settings {
 		s.loader.userFiles[name] = file
 		return nil
 	})
-	flag.Func("trusted-proxy", "trust the forwarding headers of peers in this `CIDR` range (repeatable)", func(v string) error {
+	flag.Func("trusted-proxy", "believe peers in this `CIDR` range about the client's address and scheme (repeatable)", func(v string) error {
 		prefix, err := netip.ParsePrefix(v)
 		if err != nil {
 			return errors.New("write a range such as 10.0.0.0/8, or 10.0.0.1/32 for one address")
@@ -76,7 +76,7 @@ func parseFlags() *settings {
 		s.trusted = append(s.trusted, prefix)
 		return nil
 	})
-	flag.Func("trusted-header", "accept only this forwarding `header` and X-Forwarded-For from a trusted proxy\n(repeatable; default all)", func(v string) error {
+	flag.Func("trusted-header", "accept only this forwarding `header` and X-Forwarded-For from a trusted proxy\n(repeatable; * for all; default X-Forwarded-Proto)", func(v string) error {
 		if !httpguts.ValidHeaderFieldName(v) {
 			return errors.New("write one name, such as X-Forwarded-Proto")
 		}

@@ -10,8 +10,8 @@ type Forwarded struct {
 	TrustedProxies []netip.Prefix
 	// AddressHeader is where they name the client. The default is X-Forwarded-For.
 	AddressHeader string
-	// Pass, unless it is nil, lists the only forwarding headers that are accepted from
-	// them besides AddressHeader, such as X-Forwarded-Proto.
+	// Pass lists the only forwarding headers that are accepted from them besides AddressHeader, and "*"
+	// stands for all. Nil selects X-Forwarded-Proto, and X-Forwarded-Host too if UseHost is set.
 	Pass []string
 	// UseHost makes an accepted X-Forwarded-Host the backend's Host and the host of a
 	// redirect to https. The route is still chosen by Host.

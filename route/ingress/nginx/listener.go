@@ -49,6 +49,7 @@ func ListenerOf(m *ingress.ConfigMap) Listener {
 	switch {
 	case s.on("use-forwarded-headers", false):
 		l.TrustedProxies, l.UseHost, l.ClientOnly = trusted, true, !s.on("compute-full-forwarded-for", false)
+		l.Pass = []string{"*"}
 	case s.on("enable-real-ip", false) && !l.ProxyProtocol:
 		l.TrustedProxies, l.Pass = trusted, []string{}
 	}

@@ -28,11 +28,14 @@ type Client struct {
 func (h *Handler) SetForwarded(f ingress.Forwarded) {
 	f.TrustedProxies = slices.Concat(f.TrustedProxies, h.opts.TrustedProxies)
 	f.AddressHeader = http.CanonicalHeaderKey(cmp.Or(f.AddressHeader, "X-Forwarded-For"))
-	if f.Pass != nil {
-		f.Pass = append([]string{f.AddressHeader}, f.Pass...)
-		for i, name := range f.Pass {
-			f.Pass[i] = http.CanonicalHeaderKey(name)
-		}
+	if f.Pass == nil && f.UseHost {
+		f.Pass = []string{"X-Forwarded-Proto", "X-Forwarded-Host"}
+	} else if f.Pass == nil {
+		f.Pass = []string{"X-Forwarded-Proto"}
+	}
+	f.Pass = append([]string{f.AddressHeader}, f.Pass...)
+	for i, name := range f.Pass {
+		f.Pass[i] = http.CanonicalHeaderKey(name)
 	}
 	h.forwarded.Store(&f)
 }
@@ -81,7 +84,7 @@ func (p *peer) trusts(addr netip.Addr) bool {
 
 // accepts reports whether the peer may send a forwarding header.
 func (p *peer) accepts(name string) bool {
-	return p.trusted && (p.rules.Pass == nil || slices.Contains(p.rules.Pass, name))
+	return p.trusted && (slices.Contains(p.rules.Pass, name) || slices.Contains(p.rules.Pass, "*"))
 }
 
 // passes reports whether a header from the peer may reach the backend.

@@ -28,12 +28,12 @@
 // # Forwarding headers
 //
 // Backends receive X-Forwarded-For, X-Forwarded-Host, X-Forwarded-Port,
-// X-Forwarded-Proto and X-Real-IP. Unless the peer is in Options.TrustedProxies,
-// its own Forwarded, X-Forwarded-* and similar headers are removed, including
-// SCRIPT_NAME and X-Script-Name, which some backends cut from the path. Spellings
-// such as X_Forwarded_For, and X-Original-URL, X-Rewrite-URL and Proxy, are
-// removed from every request. Options.Forwarded narrows what a trusted proxy may
-// pass, and adds a request ID.
+// X-Forwarded-Proto and X-Real-IP. The peer's own Forwarded, X-Forwarded-* and similar
+// headers are removed, including SCRIPT_NAME and X-Script-Name, which some backends cut
+// from the path. A peer in Options.TrustedProxies may send X-Forwarded-For and
+// X-Forwarded-Proto, or what Options.Forwarded lists, which can also add a request ID.
+// Spellings such as X_Forwarded_For, and X-Original-URL, X-Rewrite-URL and Proxy, are
+// removed from every request.
 //
 // The standard hop-by-hop headers are never forwarded. Other headers that a client names in
 // Connection are removed too, except on a route with a policy or middleware, from which that could hide them.

@@ -51,7 +51,10 @@ func TestForwarded(t *testing.T) {
 			{rules{DropUnderscores: true}, plain, "", message{"Remote_user": "", "Visitor": "203.0.113.7"}},
 			{rules{TrustedProxies: peer}, plain, "X-Forwarded-For: 203.0.113.5, ,", message{"X-Real-Ip": "203.0.113.5", "X-Forwarded-For": "203.0.113.5, 192.0.2.1"}},
 			{rules{TrustedProxies: peer}, plain, "X-Forwarded-For: [2001:db8::1]", message{"X-Real-Ip": "2001:db8::1", "Host": "site.test"}},
-			{rules{TrustedProxies: peer, ClientOnly: true}, plain, "", message{"X-Forwarded-For": "203.0.113.5", "True-Client-Ip": "203.0.113.6"}},
+			{rules{TrustedProxies: peer, ClientOnly: true, Pass: []string{"*"}}, plain, "", message{"X-Forwarded-For": "203.0.113.5", "True-Client-Ip": "203.0.113.6"}},
+			{rules{TrustedProxies: peer, Pass: []string{"*"}}, plain, "X-Forwarded-Port: 8443", message{"X-Forwarded-Port": "8443", "X-Forwarded-Host": "outer.test, other.test"}},
+			{rules{Pass: []string{"*"}}, plain, "", message{"X-Forwarded-Proto": "http", "X-Forwarded-Host": "site.test", "True-Client-Ip": ""}},
+			{rules{TrustedProxies: peer}, plain, "X-Forwarded-Prefix: /a", message{"X-Forwarded-Proto": "https", "X-Forwarded-Host": "site.test", "X-Forwarded-Prefix": "", "True-Client-Ip": ""}},
 			{rules{TrustedProxies: peer, Pass: []string{}, UseHost: true}, plain, "", message{"X-Real-Ip": "203.0.113.5", "X-Forwarded-Proto": "http", "Host": "site.test"}},
 			{rules{TrustedProxies: peer, Pass: []string{"x-forwarded-proto"}}, plain, "", message{"X-Forwarded-Proto": "https", "X-Forwarded-Host": "site.test", "True-Client-Ip": ""}},
 			{rules{TrustedProxies: peer, AddressHeader: "visitor"}, plain, "", message{"X-Real-Ip": "203.0.113.7"}},
@@ -104,8 +107,9 @@ func TestScriptNamesComeOnlyFromTrustedPeersAndRoutes(t *testing.T) {
 		}{
 			{ingress.Forwarded{}, nil, "", ""},
 			{ingress.Forwarded{}, own, "/own", "/own"},
-			{ingress.Forwarded{TrustedProxies: peer}, nil, "/a", "/b"},
-			{ingress.Forwarded{TrustedProxies: peer}, own, "/own", "/own"},
+			{ingress.Forwarded{TrustedProxies: peer}, nil, "", ""},
+			{ingress.Forwarded{TrustedProxies: peer, Pass: []string{"*"}}, nil, "/a", "/b"},
+			{ingress.Forwarded{TrustedProxies: peer, Pass: []string{"*"}}, own, "/own", "/own"},
 			{ingress.Forwarded{TrustedProxies: peer, Pass: []string{"SCRIPT_NAME"}}, nil, "/a", ""},
 			{ingress.Forwarded{TrustedProxies: peer, Pass: []string{"X-Script-Name"}}, nil, "", "/b"},
 		} {
@@ -173,7 +177,8 @@ func TestVerbatim(t *testing.T) {
 		r.expect(got, message{"Location": tt.location, "Set-Cookie": "a=1; Path=" + tt.path + "; Domain=" + tt.domain})
 		r.expect(receive(r, seen), message{"X-Forwarded-Prefix": tt.prefix})
 	}
-	for _, opts := range []sitehttp.Options{{Verbatim: true}, {TrustedProxies: []netip.Prefix{netip.MustParsePrefix("127.0.0.1/32")}}} {
+	trustsPrefix := ingress.Forwarded{TrustedProxies: []netip.Prefix{netip.MustParsePrefix("127.0.0.1/32")}, Pass: []string{"X-Forwarded-Prefix"}}
+	for _, opts := range []sitehttp.Options{{Verbatim: true}, {Forwarded: trustsPrefix}} {
 		r.expect(r.proxy(opts, api(addr)).do(get("X-Forwarded-Prefix: /api")), message{"Location": "/v2/in"})
 	}
 }

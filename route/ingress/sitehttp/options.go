@@ -27,8 +27,8 @@ type Options struct {
 	// If a request is over 100 ms old when its body has been buffered, Endpoints is called again. The
 	// request goes to another endpoint if its own is no longer listed, and gets 503 if there is none.
 	Endpoints func(b *ingress.Backend) []string
-	// TrustedProxies lists the peers whose forwarding headers are kept, and
-	// believed about the client's address and scheme.
+	// TrustedProxies lists the peers that are believed about the client's address
+	// and scheme.
 	TrustedProxies []netip.Prefix
 	// Forwarded chooses the forwarding headers that are accepted and sent. Its
 	// TrustedProxies add to those above. See also [Handler.SetForwarded].

@@ -144,7 +144,7 @@ func TestForwardingHeaders(t *testing.T) {
 		{"named in Connection", "", get("Connection: X-Forwarded-For, X-Real-IP, X-Forwarded-Proto"), own},
 		{"https in the target", "", request("GET https://site.test/api/x"), own},
 		{"trusted, none sent", "127.0.0.0/8", get(), own},
-		{"trusted", "127.0.0.0/8", get(balancer), message{"X-Forwarded-For": "192.0.2.1, 127.0.0.1", "X-Real-Ip": "192.0.2.1", "X-Forwarded-Proto": "https", "X-Forwarded-Port": "8443"}},
+		{"trusted", "127.0.0.0/8", get(balancer), message{"X-Forwarded-For": "192.0.2.1, 127.0.0.1", "X-Real-Ip": "192.0.2.1", "X-Forwarded-Proto": "https", "X-Forwarded-Port": "443"}},
 		{"the last untrusted hop is the client", "127.0.0.0/8", get("X-Forwarded-For: 192.0.2.9, 192.0.2.1", "X-Forwarded-For: 127.0.0.2"), message{"X-Real-Ip": "192.0.2.1"}},
 		{"IPv6 client", "127.0.0.0/8", get("X-Forwarded-For: 2001:db8::1"), message{"X-Real-Ip": "2001:db8::1"}},
 		{"invalid hop", "127.0.0.0/8", get("X-Forwarded-For: 192.0.2.9, nonsense"), message{"X-Real-Ip": "unknown"}},

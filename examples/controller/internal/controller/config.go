@@ -16,6 +16,7 @@ import (
 	"strings"
 	"time"
 
+	"golang.org/x/net/http/httpguts"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/util/validation"
 	"k8s.io/client-go/rest"
@@ -56,6 +57,7 @@ type Config struct {
 	InsecureBackends   bool
 	CAConfigMaps       bool
 	TrustedProxies     []netip.Prefix
+	TrustedHeaders     []string
 
 	HTTP, HTTPS, Admin          string
 	MaxConns, MaxRequests       uint
@@ -107,10 +109,17 @@ func (c *Config) RegisterFlags(fs *flag.FlagSet) {
 	fs.BoolVar(&c.ExternalNames, "external-names", false, "follow ExternalName Services, which lets every namespace reach all that the controller can")
 	fs.BoolVar(&c.CAConfigMaps, "ca-configmaps", c.CAConfigMaps, "read the ConfigMaps that objects name, for CAs and headers, which needs the right to watch them; -drop-in implies it")
 	fs.BoolVar(&c.InsecureBackends, "insecure-backends", false, "do not verify HTTPS backends that have no CA Secret, nor with -drop-in authentication services, like ingress-nginx")
-	fs.Func("trusted-proxy", "accept forwarding headers from this `CIDR` (repeatable)", func(s string) error {
+	fs.Func("trusted-proxy", "believe peers in this `CIDR` about the client's address and scheme (repeatable)", func(s string) error {
 		prefix, err := netip.ParsePrefix(s)
 		c.TrustedProxies = append(c.TrustedProxies, prefix)
 		return err
+	})
+	fs.Func("trusted-header", "accept only this forwarding `header` and X-Forwarded-For from a trusted proxy (repeatable; * for all; default X-Forwarded-Proto)", func(s string) error {
+		if !httpguts.ValidHeaderFieldName(s) {
+			return errors.New("write one name, such as X-Forwarded-Proto")
+		}
+		c.TrustedHeaders = append(c.TrustedHeaders, s)
+		return nil
 	})
 	fs.StringVar(&c.HTTP, "http", c.HTTP, "the `address` for Ingresses over HTTP")
 	fs.StringVar(&c.HTTPS, "https", c.HTTPS, "the `address` for Ingresses over HTTPS")

@@ -141,6 +141,7 @@ func (c *controller) proxyOptions() *sitehttp.Options {
 		Endpoints:      c.endpoints,
 		Middleware:     compress.Middleware,
 		TrustedProxies: c.TrustedProxies,
+		Forwarded:      ingress.Forwarded{Pass: c.TrustedHeaders},
 		DialContext:    c.DialContext,
 		TLSConfig:      c.backendTLS,
 		MaxConns:       int(c.MaxConns),

@@ -5,6 +5,8 @@ import (
 	"context"
 	"crypto/tls"
 	"encoding/json"
+	"flag"
+	"fmt"
 	"io"
 	"log/slog"
 	"net"
@@ -281,6 +283,31 @@ func TestTrustedProxyReplacesTheDefaultOfTheConfigMap(t *testing.T) {
 		request.Header.Set("X-Forwarded-For", "198.51.100.7")
 		r.handler.ServeHTTP(w, request)
 		assert.Equal(t, want, w.Code, trusted)
+	}
+}
+
+func TestWhichHeadersATrustedProxyMayPass(t *testing.T) {
+	const useAll = `use-forwarded-headers: "true"`
+	for _, tt := range []struct{ flags, settings, want string }{
+		{"", "", "80 "},
+		{"", useAll, "8443 /a"},
+		{"-trusted-header=*", "", "8443 /a"},
+		{"-trusted-header=x-forwarded-port", "", "8443 "},
+		{"-trusted-header=X-Forwarded-Prefix", useAll, "80 /a"},
+	} {
+		var cfg Config
+		flags := flag.NewFlagSet("", flag.ContinueOnError)
+		cfg.RegisterFlags(flags)
+		require.NoError(t, flags.Parse(strings.Fields("-trusted-proxy=192.0.2.1/32 "+tt.flags)))
+		r := newDropIn(t, Config{TrustedProxies: cfg.TrustedProxies, TrustedHeaders: cfg.TrustedHeaders}, tt.settings)
+		r.setEndpoint(httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			fmt.Fprint(w, r.Header.Get("X-Forwarded-Port"), " ", r.Header.Get("X-Forwarded-Prefix"))
+		})))
+		r.put(ingresses, "a", ingressSpec("nginx", "a.example", ``))
+		w, request := httptest.NewRecorder(), httptest.NewRequest("GET", "http://a.example/", nil) // from 192.0.2.1
+		request.Header = http.Header{"X-Forwarded-Port": {"8443"}, "X-Forwarded-Prefix": {"/a"}}
+		r.handler.ServeHTTP(w, request)
+		assert.Equal(t, tt.want, w.Body.String(), tt)
 	}
 }
 

@@ -62,6 +62,9 @@ func (c *controller) buildIngresses() {
 			opts.DefaultBackend = ingress.Service{Namespace: k.namespace, Name: k.name}
 		}
 	}
+	if c.TrustedHeaders != nil {
+		b.listener.Pass = c.TrustedHeaders
+	}
 	opts.HostOwners = c.HostOwners
 	if c.HostOwners {
 		b.byNamespace = make(map[string]*sni.Store)
