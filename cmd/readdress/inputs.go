@@ -17,6 +17,7 @@ import (
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
 	"github.com/readdress/readdress/cmd/readdress/internal/term"
+	"github.com/readdress/readdress/internal/cause"
 	"github.com/readdress/readdress/internal/document"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/manifests"
@@ -115,7 +116,7 @@ func (in *inputs) load(env *environment) (*engine.Config, error) {
 	for _, p := range config.Set.Problems {
 		switch skipped := (&manifests.Error{Position: p.Position, Detail: p.Detail}); {
 		case p.Code != manifests.CodeUnreadable && p.Code != manifests.CodeUnrendered:
-		case p.Severity == ingress.Note:
+		case p.Severity == ingress.Note, errors.Is(p.Err, cause.ErrContraryRoute):
 			notes = append(notes, skipped)
 		default:
 			errs = append(errs, skipped)

@@ -99,6 +99,9 @@ func TestRepository(t *testing.T) {
 	twice := func(second string) tree {
 		return tree{"a/kustomization.yaml": "resources: [i.yaml]", "a/i.yaml": apiIngress, "b/kustomization.yaml": second, "b/i.yaml": apiIngress}
 	}
+	renamed := func(reference string) tree {
+		return tree{"a/kustomization.yaml": "resources: [s.yaml]\nnameSuffix: -green", "a/s.yaml": service, "i.yaml": edited(apiIngress, "{name: api", "{name: "+reference)}
+	}
 	of := func(name, class string) string {
 		return edited(apiIngress, "name: api", "name: "+name, "nginx", class)
 	}
@@ -134,6 +137,9 @@ func TestRepository(t *testing.T) {
 		"patch of a job":           {tree{"kustomization.yaml": "patches: [{target: {kind: Job}, patch: '[{op: remove}]'}]"}, unrendered, "", true},
 		"namespace":                {tree{"o/kustomization.yaml": "namespace: store\nresources: [../b, .]", "b/kustomization.yaml": "resources: [r.yaml]", "b/r.yaml": inStore}, unrendered, "kubectl kustomize o", false},
 		"namespace and typo":       {tree{"kustomization.yaml": "namespace: store\nresources: [a.yaml, s.yaml]", "a.yaml": apiIngress, "s.yaml": service}, unrendered, "kubectl kustomize", false},
+		"Service with a suffix":    {renamed("web-green"), unrendered, "kubectl kustomize a", false},
+		"other Service":            {renamed("shop"), "error unknown-service", "", false},
+		"unlisted route":           {tree{"a/kustomization.yaml": "resources: []", "a/i.yaml": apiIngress}, unrendered, "which has a route", false},
 		"host of an overlay":       {overlay("api"), unrendered, "kubectl kustomize o", true},
 		"kustomize variable":       {tree{"kustomization.yaml": "resources: [a.yaml]\nvars: [{name: A}]", "a.yaml": edited(apiIngress, "shop.example", "$(A)")}, unrendered, "", true},
 		"variable listener":        {tree{"a.yaml": apiRoute, "b.yaml": gateway}, unrendered, "flux envsubst", false},

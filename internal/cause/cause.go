@@ -18,6 +18,9 @@ var (
 	// ErrSameService is the cause of a finding about two routes that lead to the same Service
 	// in their own namespace.
 	ErrSameService = errors.New("the routes have the same Service")
+	// ErrContraryRoute is the cause of a warning about a kustomization that skips no file, but leaves out,
+	// moves or renames a route.
+	ErrContraryRoute = errors.New("the route is not deployed as it is written")
 )
 
 // Unsupportedf is like [fmt.Errorf] for something that is valid but unsupported. The

@@ -35,13 +35,14 @@ type folder struct {
 	ordered        []*kustomization            // the same, in the order of the files
 	listers        map[string][]*kustomization // by each file or directory that they list
 	changers       map[string]*kustomization   // caches changerOf
+	followed       map[[2]string]string        // caches follow
 	patches        map[string]bool             // the files that kustomizations name as patches
 	forTool        survey.Folder
 }
 
 // readAll reads the files. It fails if it finds no "input": neither a manifest nor an unrendered source of routes.
-// Without Survey it also fails for a file that cannot be read and for an opaque kustomization, which with Survey
-// are only problems.
+// Without Survey it also fails for a file that cannot be read and for a contrary or opaque kustomization, which
+// with Survey are only problems.
 func (f *folder) readAll() error {
 	s := f.set
 	files, fatalErrs := listFiles(f.fsys, f.show("."))
@@ -54,7 +55,7 @@ func (f *folder) readAll() error {
 		if isPatch || slices.Contains(kustomizationNames, path.Base(file)) || f.addToChart(file) {
 			continue
 		}
-		firstOfFile := len(s.Problems)
+		firstOfFile, firstObject := len(s.Problems), len(s.objects)
 		err := f.read(file)
 		if other, ok := errors.AsType[*notManifestError](err); ok { // such as package.json
 			errNoInput = other.err
@@ -67,6 +68,7 @@ func (f *folder) readAll() error {
 		} else { // a manifest
 			foundInput = true
 			f.noteUnlisted(file)
+			f.noteRoutes(file, s.objects[firstObject:])
 			f.excuseData(file, s.Problems[firstOfFile:])
 		}
 		if slices.ContainsFunc(s.byFile[f.show(file)], func(o *surveyed) bool { return o.Ref.Name != "" }) {
@@ -114,7 +116,7 @@ func (f *folder) reportSources(files []string) (mayHaveRoutes bool, errs []error
 		mayHaveRoutes, f.ordered[i].sketches = true, []sketch{{matters: true}}
 	}
 	for _, k := range f.ordered {
-		if k.departure == opaque && !s.Survey {
+		if k.departure >= contrary && !s.Survey {
 			errs = append(errs, &Error{k.Position, k.Detail})
 		} else if k.departure != plain {
 			s.addGap(&k.gap)
@@ -135,6 +137,7 @@ func (f *folder) reportSources(files []string) (mayHaveRoutes bool, errs []error
 			for _, o := range s.byFile[f.show(file)] {
 				o.changedBy = &k.gap
 				s.addName(o.Ref.Kind, o.Ref.Name, o.changedBy)
+				put(&s.kustomized, [2]string{o.Ref.Kind, o.Ref.Name}, o.changedBy)
 			}
 		}
 	}

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/readdress/readdress/internal/cause"
 	"github.com/readdress/readdress/internal/document"
 	"github.com/readdress/readdress/route/ingress"
 )
@@ -22,9 +23,10 @@ var kustomizationNames = []string{"kustomization.yaml", "kustomization.yml", "Ku
 type departure int
 
 const (
-	plain  departure = iota // not at all: it lists exactly the manifests and kustomizations below it
-	mild                    // it may choose among the files or rename their objects, but adds no route and no guard
-	opaque                  // in any way
+	plain    departure = iota // not at all: it lists exactly the manifests and kustomizations below it
+	mild                      // it may choose among the files or rename their objects, but adds no route and no guard
+	contrary                  // it is mild, but leaves out, moves or renames a route, so the files do not say what is served
+	opaque                    // in any way
 )
 
 // These are the fields that are not opaque, in lower case, because kustomize ignores the case of names.
@@ -39,6 +41,7 @@ type kustomization struct {
 	departure
 	dir       string
 	resources map[string]*document.Node // the items of resources and bases, by the path of their file or directory
+	renamers  map[string]*document.Node // the values of namespace, nameprefix and namesuffix that are not empty
 	file      *document.File
 }
 
@@ -47,13 +50,17 @@ func (k *kustomization) depart(how departure, at *document.Node, what string) {
 	if how <= k.departure {
 		return
 	}
+	k.Position.Line, k.Position.Column = 1, 1
 	if at != nil {
 		k.Position = Position(k.file.Position(at))
 	}
-	if how == opaque {
+	if how >= contrary {
 		k.Severity = ingress.Warning
 	}
-	k.departure = how
+	k.departure, k.Err = how, nil
+	if how == contrary {
+		k.Err = cause.ErrContraryRoute
+	}
 	k.Detail = "the kustomization " + what + ", and is not applied: use the output of kubectl kustomize " +
 		shellWord(path.Dir(k.Position.File)) + ", or that of the overlay which includes it"
 }
@@ -86,6 +93,9 @@ func (f *folder) addKustomization(file string) {
 			k.depart(opaque, key, "has the field "+shellWord(key.Text()[:min(len(key.Text()), 64)]))
 		}
 		isSeen[name] = true
+		if slices.Contains(mildFields, name) && value.Text() != "" {
+			put(&k.renamers, name, value)
+		}
 		for item := range value.Items() {
 			if name == "resources" || name == "bases" {
 				put(&k.resources, path.Join(k.dir, item.Text()), item)
@@ -155,6 +165,43 @@ func (f *folder) noteUnlisted(name string) {
 	if k := f.owner(name); k != nil && k.resources[name] == nil {
 		k.depart(mild, nil, "does not list "+shellWord(f.show(name)))
 	}
+}
+
+// noteRoutes marks the kustomizations that contradict the routes among the objects of a file.
+func (f *folder) noteRoutes(file string, objects []*Object) {
+	for _, o := range objects {
+		if !slices.Contains(routeKinds, o.Ref.Kind) {
+			continue
+		}
+		if omitted := f.follow(file, o.Ref.Namespace); omitted != "" {
+			f.owner(omitted).depart(contrary, nil, "does not list "+shellWord(f.show(omitted))+", which has a route")
+		}
+	}
+}
+
+// follow takes a file or a directory with a route in namespace through every kustomization that lists it, and marks
+// those that move or rename the route. If the route is not deployed, it returns the path that its owner leaves out.
+func (f *folder) follow(name, namespace string) (omitted string) {
+	key := [2]string{name, namespace}
+	if known, isKnown := f.followed[key]; isKnown {
+		return known
+	}
+	if f.owner(name) != nil {
+		omitted = name
+	}
+	put(&f.followed, key, omitted) // which ends a cycle of kustomizations
+	for _, k := range f.listers[name] {
+		if to := k.renamers["namespace"]; to != nil && to.Text() != namespace {
+			k.depart(contrary, to, "moves a route to another namespace")
+		} else if affix := cmp.Or(k.renamers["nameprefix"], k.renamers["namesuffix"]); affix != nil {
+			k.depart(contrary, affix, "renames a route")
+		}
+		if above := f.follow(k.dir, namespace); omitted != "" {
+			omitted = above
+		}
+	}
+	f.followed[key] = omitted
+	return omitted
 }
 
 // changerOf returns a kustomization that is not plain and may change or leave out a file or a directory, or nil.

@@ -1,6 +1,7 @@
 package manifests_test
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"testing/fstest"
@@ -8,6 +9,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/manifests"
 )
 
@@ -88,4 +90,43 @@ func TestKustomizationsThatIncludeEachOtherAreRead(t *testing.T) {
 		"a/web.yaml":           {Data: []byte("{apiVersion: v1, kind: Service, metadata: {name: web}}")},
 	}, "."))
 	assert.Len(t, set.Problems, 2)
+}
+
+func TestAKustomizationThatContradictsARouteGetsItsFolderRefused(t *testing.T) {
+	const (
+		base  = "resources: [route.yaml]\n"
+		over  = "resources: [../base]\n"
+		above = "resources: [../prod]\n"
+	)
+	for _, tt := range []struct{ root, base, prod, top, want string }{
+		{"", base + "namespace: sales\nnamePrefix: ''", over + "images: [{name: a}]", above + "namespace: sales", ""},
+		{"resources: [base]", base, over, "resources: []\nnamespace: other", ""},
+		{"resources: [top]", base, over, above, ""},
+		{"", "images: [a]\nresources: []", over, above, "base/kustomization.yaml:1:1: the kustomization does not list base/route.yaml, which has a route"},
+		{"resources: [top]", base, over, "resources: []", "kustomization.yaml:1:1: the kustomization does not list prod, which has a route"},
+		{"", base + "namespace: other", over, above, "base/kustomization.yaml:2:12: the kustomization moves a route to another namespace"},
+		{"", base, over, above + "Namespace: other", "top/kustomization.yaml:2:12: the kustomization moves a route to another namespace"},
+		{"", base, over + "namePrefix: a-", above, "prod/kustomization.yaml:2:13: the kustomization renames a route"},
+		{"", base, "resources: [../base, ../top]", above + "nameSuffix: -a", "top/kustomization.yaml:2:13: the kustomization renames a route"},
+	} {
+		for _, kind := range []string{"networking.k8s.io/v1, kind: Ingress", "gateway.networking.k8s.io/v1, kind: HTTPRoute", "projectcontour.io/v1, kind: HTTPProxy"} {
+			fsys := fstest.MapFS{"base/route.yaml": {Data: []byte("{apiVersion: " + kind + ", metadata: {name: a, namespace: sales}, spec: {}}")}}
+			for dir, text := range map[string]string{"": tt.root, "base/": tt.base, "prod/": tt.prod, "top/": tt.top} {
+				if text != "" {
+					fsys[dir+"kustomization.yaml"] = &fstest.MapFile{Data: []byte(text)}
+				}
+			}
+			survey := &manifests.Set{Survey: true}
+			require.NoError(t, survey.ReadFS(fsys, "."))
+			warns := slices.ContainsFunc(survey.Problems, func(p manifests.Problem) bool {
+				return p.Code == manifests.CodeUnrendered && p.Severity == ingress.Warning
+			})
+			assert.Equal(t, tt.want != "", warns, tt)
+			if err := new(manifests.Set).ReadFS(fsys, "."); tt.want == "" {
+				assert.NoError(t, err, tt)
+			} else {
+				assert.ErrorContains(t, err, tt.want, tt)
+			}
+		}
+	}
 }

@@ -74,7 +74,7 @@ func TestDirectory(t *testing.T) {
 		"ok/empty.yml":          {Data: []byte("# nothing")},
 		"ok/chart/Chart.yaml":   {Data: []byte("apiVersion: v2\nname: shop")},
 		"ok/chart/values.yaml":  {Data: []byte("replicas: 2")},
-		"ok/kustomization.yaml": {Data: []byte("kind: Kustomization\nresources: [a.YAML]")},
+		"ok/kustomization.yaml": {Data: []byte("kind: Kustomization\nresources: [a.YAML, sub/b.Json]\nimages: [a]")},
 		"ok/patch.yaml":         {Data: []byte("- {op: remove, path: /spec}")},
 		"ok/tsconfig.json":      {Data: []byte("{\"a\": 1, // b: c: d\n}")},
 		"bad/1.yaml":            {Data: []byte("kind: [")},

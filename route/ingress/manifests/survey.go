@@ -35,6 +35,7 @@ type surveyState struct {
 	byFile         map[string][]*surveyed // including rejected objects, in order
 	gaps           map[Position]*gap      // the gaps that are in Set.Problems
 	names          map[[2]string]*gap     // by kind and name, the objects that exist in some namespace; see addName
+	kustomized     map[[2]string]*gap     // by kind and name, the objects that a kustomization may rename
 	installsCharts bool                   // the cluster gets objects that are in no file
 }
 
@@ -313,6 +314,14 @@ func (s *surveyState) gapHiding(kind, name string) *gap {
 	for candidate := range controllers.NamesOfMissing(kind, name) {
 		if g, exists := s.names[[2]string{kind, candidate}]; exists { // it exists, perhaps in another namespace or in an unread file
 			return g
+		}
+	}
+	name = name[:min(len(name), 253)] // no object has a longer one
+	for start := range len(name) {
+		for end := start + 1; end <= len(name) && s.kustomized != nil; end++ {
+			if g := s.kustomized[[2]string{kind, name[start:end]}]; g != nil { // a prefix or a suffix may make up the rest
+				return g
+			}
 		}
 	}
 	if kind == "Service" { // Attribute handles a Service of unknown name
