@@ -57,7 +57,7 @@ func runDiff(env *environment, fs *flag.FlagSet, args []string) (int, error) {
 	fs.StringVar(&f.method, "X", "GET", "HTTP `METHOD` for the given URLs")
 	fs.Var(&f.headers, "H", "add the header `'NAME: VALUE'` to the given requests (repeatable)")
 	fs.IntVar(&f.listenPort, "listen-port", 0, "listener `PORT` that receives the requests")
-	fs.BoolVar(&f.requireProof, "require-proof", false, "also exit with 1 if the verdict is undecided")
+	fs.BoolVar(&f.requireProof, "require-proof", true, "also exit with 1 if the verdict is undecided, except with -n 0")
 	fs.BoolVar(&f.converted, "converted", false, "the second side has HTTPRoutes that were converted from the first: allow what convert -verify allows")
 	fs.Var(&f.target, "target", "like -converted, for routes that were converted for this `IMPLEMENTATION`: "+strings.Join(convert.Targets(), ", "))
 	fs.BoolVar(&f.mergeClasses, "merge-classes", false, "like -converted, for routes of several ingress classes that were put on one Gateway")
@@ -69,6 +69,9 @@ func runDiff(env *environment, fs *flag.FlagSet, args []string) (int, error) {
 	if len(rest) < 2 {
 		return 0, errors.New("expected two manifest files or folders, or two files of rules or entries")
 	}
+	isSet := make(map[string]bool)
+	fs.Visit(func(set *flag.Flag) { isSet[set.Name] = true })
+	f.requireProof = f.requireProof && (f.n != 0 || isSet["require-proof"]) // -n 0 turns the default off
 	request, err := f.check()
 	if err != nil {
 		return 0, err
@@ -98,11 +101,9 @@ func runDiff(env *environment, fs *flag.FlagSet, args []string) (int, error) {
 		return 0, err
 	}
 	n := 0
-	fs.Visit(func(set *flag.Flag) {
-		if set.Name == "n" {
-			n = f.n
-		}
-	})
+	if isSet["n"] {
+		n = f.n
+	}
 	if err := c.finishCompat(n); err != nil {
 		return 0, err
 	}

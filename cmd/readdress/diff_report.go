@@ -199,8 +199,8 @@ func (c *comparison) writeEqual(p *term.Printer) error {
 	requests := count(c.Requests, "request", "requests")
 	if c.n > 0 && !c.Proved() || c.Reformatted {
 		text := ": equal for " + requests + ", but others may differ"
-		if !c.requireProof {
-			text += "; -require-proof makes this exit with 1"
+		if c.requireProof {
+			text += "; after a review, -require-proof=false makes this exit with 0"
 		}
 		return p.Line(0, 4, term.Span{Text: "undecided", Style: term.Bold}, term.Span{Text: text})
 	}
