@@ -193,6 +193,12 @@ func TestAColumnThatLimitsItsRowsIsRefused(t *testing.T) {
 		"from,query,to\n/team?item=1,item=1,/ann":                                     "",
 		"from,to,referring domain,preserve_query_string\n/a,/b,x,TRUE\n/c,/d,y,FALSE": "",
 		"from,to,enabled": "",
+
+		"from,to,Query params\n/index.php,/a,p=42":        "Query params",
+		"from,to,Active (Y/N)\n/company,/b,y\n/news,/d,n": "Active (Y/N)",
+		"from,to,Hosts\n/a,/b,a.example\n/c,/d,b.example": "Hosts",
+		"from,to,enabled\n/a,/b,FALSE":                    "enabled",
+		"from,to,disabled\n/a,/b,FALSE":                   "",
 	} {
 		_, err := build(read([]byte(file)))
 		if column == "" {

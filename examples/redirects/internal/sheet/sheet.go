@@ -49,20 +49,28 @@ func Read(data []byte) (list List, faults []error) {
 }
 
 // narrowing matches the letters of a name under which other tools keep a row's query, its host or its switch.
+// The group is set for a switch.
 var narrowing = regexp.MustCompile(`^(?:from|old|source|src|origin|original|request|match|url|is)*` +
-	`(?:query(?:string)?|host(?:name)?|domain(?:name)?|(?:en|dis)abled|(?:in)?active)$`)
+	`(?:query(?:string|params?|parameters?)?|(?:host|(?:sub)?domain)(?:name)?s?|((?:en|dis)abled?|(?:in)?active)(?:yn|yesno)?)$`)
+
+// switchedOff matches the name of a switch and a cell that turns its row off.
+var switchedOff = regexp.MustCompile(`(?i)^(?:(?:enabled?|active) (?:false|no?|0|off)|(?:disabled?|inactive) (?:true|y|yes|1|on))$`)
 
 // checkNarrowing reports such columns. Skipping one would redirect clients for whom a row is not meant.
 func (s sheet) checkNarrowing(c columns) (faults []error) {
 	for column, name := range s.header.cells {
+		match := narrowing.FindStringSubmatch(gap.ReplaceAllString(strings.ToLower(name), ""))
+		if match == nil || c.isRead(column) {
+			continue
+		}
 		narrows := func(r row) bool {
-			return strings.Contains(r.cell(column), "=") || !strings.EqualFold(r.cell(column), s.list[0].cell(column))
+			cell := r.cell(column)
+			return strings.Contains(cell, "=") || !strings.EqualFold(cell, s.list[0].cell(column)) || switchedOff.MatchString(match[1]+" "+cell)
 		}
 		isNotInAddress := func(r row) bool {
-			return !strings.Contains(strings.ToLower(r.cell(c.from)), strings.ToLower(r.cell(column)))
+			return match[1] != "" || !strings.Contains(strings.ToLower(r.cell(c.from)), strings.ToLower(r.cell(column)))
 		}
-		isSkipped := !c.isRead(column) && narrowing.MatchString(gap.ReplaceAllString(strings.ToLower(name), ""))
-		if isSkipped && slices.ContainsFunc(s.list, narrows) && slices.ContainsFunc(s.list, isNotInAddress) {
+		if slices.ContainsFunc(s.list, narrows) && slices.ContainsFunc(s.list, isNotInAddress) {
 			faults = append(faults, fmt.Errorf("line %d: the column %q seems to limit its rows, but is not read: "+
 				"delete the rows that are not in force, move each host or query into its old address, and then remove the column", s.header.line, name))
 		}
