@@ -3,6 +3,7 @@ package redirect
 // Validating rules, and building a List.
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"regexp/syntax"
@@ -242,7 +243,7 @@ func (c *compiler) parseExpression(field, text string, of *subject) (*expression
 		c.known[key] = e
 	}
 	e.uses++
-	c.size += pieceSize * e.Instructions
+	c.size += pieceSize * cmp.Or(e.writtenSize, e.Instructions)
 	for _, opening := range e.Openings.List {
 		c.size += len(opening.Text)
 	}

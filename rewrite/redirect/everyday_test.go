@@ -83,3 +83,12 @@ func TestListOfCrawlersCompilesWithTheDefaults(t *testing.T) {
 		assert.Equal(t, want, got.Status)
 	}
 }
+
+func TestTheEscapesOfAQueryDoNotCountTowardsTheSizeOfAList(t *testing.T) {
+	rules := make([]redirect.Rule, 400)
+	for i := range rules {
+		rules[i] = redirect.Rule{Path: "^/a$", Query: []string{fmt.Sprintf(`(?i)q%d=[\w äöüßéèêàç€–]{1,255}$`, i)}, To: "/b"}
+	}
+	_, err := redirect.Compile(rules, nil)
+	assert.NoError(t, err)
+}

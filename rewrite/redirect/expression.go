@@ -16,6 +16,9 @@ type expression struct {
 	written string // only for a query or a header
 	uses    int32  // by the rules of the list
 	mayCut  bool   // a target may separate the characters of an escape that it captures
+
+	// writtenSize is the instructions of a Query before its escapes were added, or 0. A stored list was charged that.
+	writtenSize int
 }
 
 // A subject is the part of a request that an expression is matched against.
@@ -64,7 +67,11 @@ func newExpression(parsed *regex.Expr, pricer *regex.Pricer, of *subject, s spel
 		e := &expression{Openings: anyOpening, written: parsed.String(), mayCut: parsed.NamesPartOfEscape()}
 		var err error
 		if of == ofQuery {
-			parsed, e.Price, err = pricer.PriceForQueries(parsed)
+			written := parsed
+			parsed, e.Price, err = pricer.PriceForQueries(written)
+			if err == nil && parsed != written {
+				e.writtenSize = written.Instructions()
+			}
 		} else {
 			e.Price, err = pricer.Price(parsed, 0)
 		}

@@ -27,7 +27,7 @@ import (
 //   - a Path such as /news/*, whose star was meant as a wildcard, or one with a query, such as /a?id=7;
 //   - the syntax of a file that has become part of a field: quotes, a space at one end, an unfilled
 //     placeholder, the status in "/new 302", or the U+FFFD that encoding/json makes of Latin-1;
-//   - a Query that begins with the "?", or needs a character that clients escape;
+//   - a Query that begins with the "?", or has an accent as a character of its own;
 //   - an expression for a header that matches every value, and a name such as HTTP_ACCEPT;
 //   - a "!" before an expression for the query or a header, which does not negate it;
 //   - rules that never match because one earlier rule takes all their requests, or because one
