@@ -20,8 +20,9 @@ import (
 // back to the same rules, apart from Origins. An empty plan gives an empty map.
 //
 // Under [DefaultPrefix] the result may be read by BFE's controller. So Format escapes names and values of the query as
-// that needs them, and refuses what it would misread: a KeepQuery that needs a list of names, and a path with "%". Apart
-// from that, and from escapes that exceed the limit on size, it succeeds for every plan that Parse produced with opts.
+// that needs them, and refuses what it would misread: a KeepQuery that needs a list, as several names or
+// one that begins with "[" do, and a path with "%". Apart from that, and from escapes that exceed the limit on size,
+// it succeeds for every plan that Parse produced with opts.
 //
 // Other plans also fail if an action has no annotation, if one key needs two orders
 // at one hook, or if the grammar cannot express their order. The error is a
@@ -45,8 +46,8 @@ func Format(plan *Plan, opts *Options) (map[string]string, error) {
 		if opts.prefix() == DefaultPrefix {
 			args, err = forBFE(&keywords[row], args)
 		}
-		err = cmp.Or(w.add(row, r, args), err)
-		if err != nil {
+		errOfAdding := w.add(row, r, args)
+		if err = cmp.Or(errOfAdding, err); err != nil {
 			errs = append(errs, &rewrite.RuleError{Index: i, Origin: r.Origin, Op: r.Action.Op(), Err: err})
 		}
 	}
@@ -81,7 +82,7 @@ func forBFE(k *keyword, args []string) (written []string, err error) {
 		case k.op == rewrite.OpRenameQuery, k.op == rewrite.OpDeleteQuery, k.op == rewrite.OpKeepQuery:
 			arg = escapeSoughtName(arg)
 		case k.op != rewrite.OpSetHost && strings.Contains(arg, "%"):
-			err = errors.New(`BFE takes a "%" in a path for text, and escapes it again: write the path without escapes`)
+			err = errors.New(`BFE takes a "%" in a path for text, and escapes it again: write the path without escapes, or set Options.Prefix`)
 		}
 		written = append(written, arg)
 	}

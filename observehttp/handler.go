@@ -51,7 +51,7 @@ func Handler(next http.Handler, done ...func(*http.Request, Record)) http.Handle
 		panic(fmt.Sprintf("observehttp: Handler: function %d is nil: leave it out, or pass Log(nil) for the default logger", at))
 	}
 	done = slices.Clone(done)
-	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	return &httpcopy.Passage{Next: next, HandlerFunc: func(w http.ResponseWriter, r *http.Request) {
 		x := &exchange{url: *r.URL, writer: writer{ResponseWriter: w}, start: time.Now()}
 		x.request = *r.WithContext(x.notes.Open(r.Context()))
 		if r.Body != nil && r.Body != http.NoBody {
@@ -59,7 +59,7 @@ func Handler(next http.Handler, done ...func(*http.Request, Record)) http.Handle
 		}
 		defer x.finish(r, done)
 		next.ServeHTTP(&x.writer, &x.request)
-	})
+	}}
 }
 
 // An exchange has the state of one request, in one allocation.
@@ -121,7 +121,7 @@ func (a aborted) Unwrap() []error { return []error{a.error, http.ErrAbortHandler
 func (rec *Record) addOutcome(r *http.Request, w *writer, failure any) {
 	// The server cancels the context after its own WriteTimeout too, but does not if sendfile finds the client gone.
 	call, _ := errors.AsType[*os.SyscallError](w.err)
-	hasLeft := (r.Context().Err() == context.Canceled || call != nil && call.Syscall == "sendfile") && !httpcopy.IsTimeout(w.err)
+	hasLeft := (r.Context().Err() == context.Canceled || call != nil && call.Syscall == "sendfile" && httpcopy.IsHangUp(call)) && !httpcopy.IsTimeout(w.err)
 	rec.Status = cmp.Or(w.status, http.StatusOK)
 	if w.status == 0 && hasLeft {
 		rec.Status = httpcopy.StatusClientLeft

@@ -278,6 +278,20 @@ func TestACanceledDownloadOfAFileIsNoFailureOfOurs(t *testing.T) {
 	}
 }
 
+func TestAFileThatCannotBeReadIsNoClientThatHasLeft(t *testing.T) {
+	file, err := os.OpenFile(filepath.Join(t.TempDir(), "large"), os.O_CREATE|os.O_WRONLY, 0o600)
+	require.NoError(t, err)
+	defer file.Close()
+	front, nextRecord := serveObserved(t, http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set("Content-Length", "100000")
+		w.Write(make([]byte, 1000))
+		w.(http.Flusher).Flush() // after which the server uses sendfile
+		w.(io.ReaderFrom).ReadFrom(io.LimitReader(file, 99_000))
+	}))
+	send(t, front, "GET / HTTP/1.1\r\nHost: shop\r\n\r\n")
+	assert.ErrorIs(t, nextRecord().Err, http.ErrAbortHandler)
+}
+
 func TestASourceThatFailsBreaksTheResponseOff(t *testing.T) {
 	rec := observe(t, http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		w.(io.ReaderFrom).ReadFrom(io.MultiReader(strings.NewReader("half"), iotest.ErrReader(&url.Error{URL: "/?token=1", Err: errDown})))

@@ -37,9 +37,9 @@ type Record struct {
 	Duration          time.Duration
 
 	// Err says why rewritehttp, redirecthttp, routehttp or splithttp has refused the request, or why that has failed.
-	// It is nil for an error status of a backend or of your own, and can quote what a peer has sent. It matches [rewrite.ErrRefused] after a refusal, [context.Canceled]
-	// if the client has left before or during the response, and [http.ErrAbortHandler] after a panic or if the
-	// response has broken off for another reason. Status is then still the one that was sent.
+	// It is nil for an error status of a backend or of your own, and can quote what a peer has sent. It matches
+	// [rewrite.ErrRefused] after a refusal, [context.Canceled] if the client has left before or during the response,
+	// and [http.ErrAbortHandler] after a panic or another break of the response. Status is then the one that was sent.
 	Err error
 
 	runs []notes.Run

@@ -26,7 +26,10 @@ func (rec *Record) Goal() (level Level) {
 }
 
 // A Mark has the levels of one value. Its origin is the scheme and host of a URL, or the Domain of a cookie.
-type Mark struct{ Path, Origin Level }
+type Mark struct {
+	Path, Origin Level
+	IsOfBackend  bool // it is a cookie from a backend's own header
+}
 
 // A Key is the part of a value by which its Mark is found: a cookie's name and Path, or a URL without its query and
 // fragment. A middleware may change the rest on the way, as by signing the cookie.
@@ -70,7 +73,8 @@ func CookieOf(value string) (c Cookie) {
 	c.Name, _, _ = strings.Cut(pair, "=")
 	for attribute := range strings.SplitSeq(attributes, ";") {
 		name, text, _ := strings.Cut(attribute, "=")
-		switch name, text = strings.TrimSpace(name), strings.TrimSpace(text); {
+		name, text = strings.TrimSpace(name), strings.TrimSpace(text)
+		switch {
 		case strings.EqualFold(name, "path"):
 			c.Path = text
 		case strings.EqualFold(name, "domain") && text != "":
@@ -93,19 +97,22 @@ func (rec *Record) MarkOf(key Key) Mark {
 		if table := first.marks.Load(); table != nil {
 			table.mu.Lock()
 			defer table.mu.Unlock()
-			for _, key := range [...]Key{key, key.PathAlone()} {
-				if mark, ok := table.marks[key]; ok {
-					return mark
-				}
+			mark, ok := table.marks[key]
+			if !ok && (key.header != "Link" || strings.Contains(key.url, "//")) { // a bare path may be another link of the list
+				mark, ok = table.marks[key.PathAlone()]
+			}
+			if ok {
+				return mark
 			}
 		}
 	}
-	return Mark{Unmapped, Unmapped}
+	return Mark{Path: Unmapped, Origin: Unmapped}
 }
 
-// HasMapped reports whether a value of a header has reached the goal of rec. It is false if rec is nil.
+// HasMapped reports whether a value of a header has reached the goal of rec. It is false if rec is nil,
+// and for Link, whose value is a list of URLs with a mark each.
 func (rec *Record) HasMapped(header, value string) bool {
-	if rec == nil {
+	if rec == nil || header == "Link" {
 		return false
 	}
 	mark := rec.MarkOf(KeyOf(header, value))

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"maps"
 	"net/http"
+	"slices"
 	"strings"
 
 	"github.com/readdress/readdress/internal/httpcopy"
@@ -44,7 +45,7 @@ import (
 //
 // The exception is rules that give a protected page a second name which the list leaves open. With Guard, any rule
 // for the path can do that: behind a [Handler] that removes /api, both /api/admin and /admin lead to the same page.
-// Guard refuses such rules, but cannot see those behind a router or a middleware of yours.
+// Guard panics for such rules, but cannot see those behind a router or a middleware of yours.
 // Run such rules in front of the guard, and list the paths that they produce. Use one [Middleware] for each hook,
 // because a Handler would map the login's own redirect:
 //
@@ -70,7 +71,8 @@ import (
 // It panics if next, check or the result of check is nil, if there is no prefix, or if one is empty or
 // would make Mount panic, as /admin/* does. It also panics for a prefix that has ";", or that has or needs
 // an escape, such as /café, because servers accept too many spellings of those. And it panics if it can see
-// a Handler or [Middleware] behind it whose BeforeLocation or AfterLocation rules change the path.
+// a Handler or [Middleware] behind it whose BeforeLocation or AfterLocation rules change the path, unless
+// it guards all of "/".
 //
 // [more advice]: https://github.com/readdress/readdress/blob/main/docs/logins.md
 func Guard(next http.Handler, check func(http.Handler) http.Handler, prefixes ...string) http.Handler {
@@ -79,9 +81,10 @@ func Guard(next http.Handler, check func(http.Handler) http.Handler, prefixes ..
 		panic(fmt.Errorf("rewritehttp: Guard: %w", err))
 	}
 	behind := chainOf(next)
-	if behind.movesPaths {
+	if behind.movesPaths && !slices.Contains(prefixes, "/") {
 		panic("rewritehttp: Guard: rules behind it change the path, and so can give a guarded page an open name, as /admin is for /api/admin: " +
-			"list the open paths with GuardExcept, let a Mount remove the prefix, or run the rules in a Middleware in front of the guard")
+			"list the open paths with GuardExcept, let a Mount remove the prefix, " +
+			"or run the rules in a Middleware in front of the guard and list the paths that they produce, such as /admin")
 	}
 	return newGuard("Guard", next, check, guardedPaths{guarded, behind.mounts}.exempts)
 }
@@ -114,7 +117,8 @@ func Guard(next http.Handler, check func(http.Handler) http.Handler, prefixes ..
 //
 // It panics if next, check or the result of check is nil, or if a path is empty or would make [Mount] panic,
 // apart from a final /{$}. It also panics for "/", and for a list such as "/app/" and "/app/about", whose
-// first path opens more than its author can have meant. So does "/app/" around Mount("/app", …). Write /{$} or /app/{$} for a front page.
+// first path opens more than its author can have meant. For the same reason, it panics for "/app/" around
+// Mount("/app", …). Write /{$} or /app/{$} for a front page.
 func GuardExcept(next http.Handler, check func(http.Handler) http.Handler, open ...string) http.Handler {
 	paths, err := parseOpenPaths(open)
 	if err == nil {

@@ -9,7 +9,9 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
+	"github.com/readdress/readdress/observehttp"
 	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/rewrite/redirect/redirecthttp"
 	"github.com/readdress/readdress/rewrite/rewritehttp"
 )
 
@@ -24,6 +26,7 @@ func TestGuardRefusesRulesThatChangeThePath(t *testing.T) {
 	}
 	trim, harmless := trimAt(rewrite.AfterLocation), rules(rewrite.SetHost("web"), rewrite.DropQuery())
 	around := func(next http.Handler) http.Handler {
+		next = observehttp.Handler(redirecthttp.Handler(nil, nil, next))
 		return rewritehttp.Mount("/a", rewritehttp.Public(rewritehttp.Handler(harmless, nil, rewritehttp.GuardExcept(next, refuseAll))))
 	}
 	for name, c := range map[string]struct {
@@ -45,6 +48,7 @@ func TestGuardRefusesRulesThatChangeThePath(t *testing.T) {
 			} else {
 				assert.Equal(t, "<nil>", message, name)
 			}
+			assert.Equal(t, "<nil>", panicOf(func() { rewritehttp.Guard(next, refuseAll, "/") }), name)
 			assert.Equal(t, "<nil>", panicOf(func() { rewritehttp.GuardExcept(next, refuseAll, "/a/static/") }), name)
 		}
 	}

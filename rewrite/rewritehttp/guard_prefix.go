@@ -69,8 +69,8 @@ type guardedPaths struct {
 	mounts   []string // their decoded prefixes without a final slash, the outermost first
 }
 
-// A chain is what a guard can see of the handlers behind it. It ends at a handler that is not of this package, or
-// whose rules change the path before the hook Forward.
+// A chain is what a guard can see of the handlers behind it. It ends at a router, at a handler of the user's, or
+// at one whose rules change the path before the hook Forward.
 type chain struct {
 	mounts     []string // their decoded prefixes without a final slash, the outermost first
 	movesPaths bool     // it ends at such rules
@@ -81,27 +81,21 @@ func chainOf(h http.Handler) (c chain) {
 		switch link := h.(type) {
 		case *mount:
 			decoded, _ := url.PathUnescape(link.prefix) // Mount has checked it
-			c.mounts, h = append(c.mounts, decoded), link.next
+			c.mounts = append(c.mounts, decoded)
+			h = link.next
 		case *guard:
 			h = link.next
 		case *public:
 			h = link.next
-		case *rewriter:
-			if link.touches&rewrite.PathChanged != 0 {
+		case *httpcopy.Passage:
+			if link.Touches&rewrite.PathChanged != 0 {
 				return chain{c.mounts, true}
 			}
-			h = link.next
+			h = link.Next
 		default:
 			return c
 		}
 	}
-}
-
-// A rewriter is a Handler or Middleware.
-type rewriter struct {
-	http.HandlerFunc
-	next    http.Handler
-	touches rewrite.Changes // what its rules can change before the hook Forward
 }
 
 func (g guardedPaths) exempts(r *http.Request) bool {

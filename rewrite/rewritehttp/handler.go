@@ -68,7 +68,7 @@ func Handler(p *rewrite.Program, in *rewrite.Input, next http.Handler, more ...s
 		defer x.writer.Finish()
 		next.ServeHTTP(&x.writer, rewritten)
 	}
-	return &rewriter{serve, next, p.Touches(rewrite.BeforeLocation) | p.Touches(rewrite.AfterLocation)}
+	return &httpcopy.Passage{HandlerFunc: serve, Next: next, Touches: p.Touches(rewrite.BeforeLocation) | p.Touches(rewrite.AfterLocation)}
 }
 
 // then adds the rules of another hook to c.

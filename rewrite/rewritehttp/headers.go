@@ -133,8 +133,8 @@ func mapForOuterMounts(res *http.Response) {
 	}
 }
 
-// MapHeader maps back a response header in place, as [ModifyResponse] does, but keeps a URL that it cannot map.
-// It calls inverse at most once. If h has nothing to map, it does not call
+// MapHeader maps back a response header in place, as [ModifyResponse] does, but keeps a URL that it cannot map,
+// and every deletion of a cookie. It calls inverse at most once. If h has nothing to map, it does not call
 // inverse, and allocates only to process more.
 func MapHeader(h http.Header, inverse func() rewrite.Inverse, more ...string) {
 	mappedHeaders(more).apply(h, nil, inMapHeader, inverse)
@@ -213,8 +213,9 @@ func (h mappedHeader) apply(header http.Header, keep []string, m *mapper) {
 		switch {
 		case slices.Contains(keep, value):
 		case h.kind == rewrite.MapCookiePath:
-			to = m.mapCookie(value)
-			if m.exchange.HidesUpstream && len(values) > 1 && deletesAnother(value, to, earlierPaths) {
+			var isOfBackend bool
+			to, isOfBackend = m.mapCookie(value)
+			if isOfBackend && len(values) > 1 && deletesAnother(value, to, earlierPaths) {
 				to = ""
 			}
 		case h.name == "Refresh" || h.name == "Link":

@@ -92,7 +92,7 @@ func (m *mapper) mapURL(header, url string) string {
 	m.note(key, mark)
 	// A caller may still edit the origin, as from http to https. An unchanged path could also become one of the caller's own.
 	if key.PathAlone() != httpcopy.KeyOf(header, url).PathAlone() {
-		m.note(key.PathAlone(), mark)
+		m.note(key.PathAlone(), httpcopy.Mark{Path: mark.Path, Origin: httpcopy.Unmapped})
 	}
 	return to
 }
@@ -110,8 +110,8 @@ func (m *mapper) restOfURL(v rewrite.Inverse, mark httpcopy.Mark) rewrite.Invers
 	return v
 }
 
-// mapCookie is mapURL for a value of Set-Cookie.
-func (m *mapper) mapCookie(value string) string {
+// mapCookie is mapURL for a value of Set-Cookie. It also reports whether that comes from a backend's own header.
+func (m *mapper) mapCookie(value string) (_ string, isOfBackend bool) {
 	const header = "Set-Cookie"
 	mark, v := m.markOf(header, value), m.inverse
 	keepsPath := inrewrite.Omits(v, rewrite.MapCookiePath) || hasPublicPath(value, httpcopy.Kinds(m.exchange.Public), m.record)
@@ -132,8 +132,9 @@ func (m *mapper) mapCookie(value string) string {
 	if second, ok := m.secondInverse(mark, outcome); ok {
 		to, outcome = inrewrite.MapCookie(second.Without(rewrite.MapCookieDomain), to)
 	}
-	m.note(httpcopy.KeyOf(header, to), httpcopy.Mark{Path: m.levelAfter(mark.Path, outcome, keepsPath), Origin: min(mark.Origin, m.goal)})
-	return to
+	isOfBackend = mark.IsOfBackend || m.exchange.HidesUpstream
+	m.note(httpcopy.KeyOf(header, to), httpcopy.Mark{Path: m.levelAfter(mark.Path, outcome, keepsPath), Origin: min(mark.Origin, m.goal), IsOfBackend: isOfBackend})
+	return to, isOfBackend
 }
 
 // secondInverse returns the Inverse to try if the place's own has not mapped a path. Both cases are for a mount, say
@@ -217,7 +218,8 @@ func (m *mapper) storeMarks() {
 // the client back to its last page. A URL with a host may differ in its query and fragment.
 func (m *mapper) leadsBack(url string) bool {
 	page := httpcopy.WithoutTail(url)
-	if url != m.exchange.Referer && (page != httpcopy.WithoutTail(m.exchange.Referer) || !strings.Contains(page, "://")) {
+	isSamePage := page == httpcopy.WithoutTail(m.exchange.Referer) && strings.Contains(page, "://")
+	if url != m.exchange.Referer && !isSamePage {
 		return false
 	}
 	if m.record == nil { // the gateway passes only a Referer that counts

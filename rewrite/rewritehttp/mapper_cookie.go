@@ -27,5 +27,12 @@ func deletesAnother(value, mapped string, earlierPaths map[httpcopy.Cookie]strin
 func isDeletion(value string) bool {
 	_, attributes, _ := strings.Cut(value, ";")
 	c, _ := http.ParseSetCookie("n=;" + attributes) // only a name or a value can make it fail
+	// Browsers also accept dates that package http does not, such as "Thursday, 01-Jan-70 00:00:01 GMT".
+	_, date, _ := strings.Cut(strings.ReplaceAll(c.RawExpires, "-", " "), " ")
+	for _, layout := range []string{"2 Jan 2006 15:04:05 MST", "2 Jan 06 15:04:05 MST"} {
+		if t, err := time.Parse(layout, date); err == nil {
+			c.Expires = t
+		}
+	}
 	return c.MaxAge < 0 || c.MaxAge == 0 && !c.Expires.IsZero() && c.Expires.Before(time.Now())
 }

@@ -26,6 +26,8 @@ func TestTheDeletionOfAStaleCookieSparesTheNewOne(t *testing.T) {
 	}{
 		"Max-Age":            {[]string{set, "id=; Max-Age=0; Path=/"}, 1},
 		"Expires":            {[]string{set, `id="é"; path=/` + past}, 1},
+		"a short year":       {[]string{set, "id=; Path=/; Expires=Thursday, 01-Jan-70 00:00:01 GMT"}, 1},
+		"a short day":        {[]string{set, "id=; Path=/; Expires=Thu, 1 Jan 1970 00:00:00 GMT"}, 1},
 		"twice":              {[]string{set, "other=1", "id=; Max-Age=0; Path=/", "id=; Max-Age=-1; Path=/"}, 2},
 		"a Domain":           {[]string{set + "; Domain=.Shop.example", "id=; Max-Age=0; Path=/; Domain=shop.example"}, 1},
 		"the same Path":      {[]string{set, "id=; Max-Age=0; Path=/flow"}, 2},
@@ -44,6 +46,15 @@ func TestTheDeletionOfAStaleCookieSparesTheNewOne(t *testing.T) {
 	logout := modifying(proxyThrough("http://web/flow", addingCookies(set, "id=; Max-Age=0; Path=/", "id=; Max-Age=0; Path=/flow")))
 	assert.Equal(t, []string{"id=1; Path=/jobs", "id=; Max-Age=0; Path=/jobs"},
 		responseHeader(rewritehttp.Mount("/jobs", logout), read(t, "GET /jobs/logout"))["Set-Cookie"], "a deletion of both")
+
+	proxy := modifying(proxyThrough("http://web", addingCookies(set, "id=; Max-Age=0; Path=/")))
+	for _, inner := range []http.Handler{
+		rewritehttp.Public(proxy),
+		rewritehttp.Handler(rules(rewrite.DropQuery()), nil, rewritehttp.Public(proxy)),
+		rewritehttp.Public(rewritehttp.Handler(rules(rewrite.DropQuery()), nil, proxy)),
+	} {
+		assert.Equal(t, []string{set}, responseHeader(rewritehttp.Mount("/flow", inner), read(t, "GET /flow/login"))["Set-Cookie"], "at an outer mount")
+	}
 
 	inProcess := rewritehttp.Handler(rules(rewrite.ReplacePathPrefix("/jobs", "/flow")), nil, addingCookies(set, "id=; Max-Age=0; Path=/"))
 	assert.Len(t, responseHeader(inProcess, read(t, "GET /jobs/logout"))["Set-Cookie"], 2, "which may be from two middlewares")

@@ -9,6 +9,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
+	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritehttp"
 )
 
@@ -53,4 +54,26 @@ func TestAWayBackMayHaveAnotherQueryOrAFragment(t *testing.T) {
 			assert.Equal(t, c.want, responseHeader(rewritehttp.Mount("/desk", next), r).Get("Location"), c)
 		}
 	}
+}
+
+func TestEachLinkOfAListHasItsOwnMark(t *testing.T) {
+	for sent, want := range map[string]string{
+		"<http://web/a?page=2>; rel=next, </b>; rel=up": "<http://shop.example/shop/a?page=2>; rel=next, </shop/b>; rel=up",
+		"<http://web/a>; rel=x, </shop/a>; rel=y":       "<http://shop.example/shop/a>; rel=x, </shop/shop/a>; rel=y",
+	} {
+		backend := http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.Header().Set("Link", sent) })
+		h := rewritehttp.Mount("/shop", modifying(proxyThrough("http://web", backend)), "Link")
+		assert.Equal(t, want, responseHeader(h, read(t, "GET /shop/cart")).Get("Link"))
+	}
+}
+
+func TestAnOriginThatAMiddlewareAddsIsStillMapped(t *testing.T) {
+	proxy := proxyThrough("http://web/v2", redirectingTo("/v2/p/8"))
+	proxy.ModifyResponse = func(res *http.Response) error {
+		err := rewritehttp.ModifyResponse(nil)(res)
+		res.Header.Set("Location", "http://inner.test"+res.Header.Get("Location"))
+		return err
+	}
+	h := rewritehttp.Handler(nil, nil, rewritehttp.Handler(rules(rewrite.SetHost("inner.test")), nil, proxy))
+	assert.Equal(t, "http://shop.example/p/8", responseHeader(h, read(t, "GET /p/7")).Get("Location"))
 }

@@ -53,9 +53,9 @@ func Middleware(p *rewrite.Program, h rewrite.Hook, in *rewrite.Input, next http
 		next.ServeHTTP(w, rewritten)
 	}
 	if h == rewrite.Forward {
-		return &rewriter{serve, next, 0}
+		return &httpcopy.Passage{HandlerFunc: serve, Next: next}
 	}
-	return &rewriter{serve, next, p.Touches(h)}
+	return &httpcopy.Passage{HandlerFunc: serve, Next: next, Touches: p.Touches(h)}
 }
 
 // Rewrite cleans and rewrites the URL as [Middleware] does, but changes r in

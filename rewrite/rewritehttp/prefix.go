@@ -52,6 +52,13 @@ func liesBelow(reference, prefix string) bool {
 		return false
 	}
 	u, err := url.Parse(reference)
-	decoded, _ := url.PathUnescape(prefix) // it is part of a clean path
-	return err == nil && strings.HasPrefix(u.Path+"/", decoded+"/")
+	return err == nil && pathLiesBelow(u.EscapedPath(), prefix)
+}
+
+// pathLiesBelow is liesBelow for an escaped path. It allocates only for an escape.
+func pathLiesBelow(path, prefix string) bool {
+	path, _ = url.PathUnescape(path) // which is "" if that fails
+	prefix, _ = url.PathUnescape(prefix)
+	rest, ok := strings.CutPrefix(path, prefix)
+	return prefix != "" && ok && (rest == "" || rest[0] == '/')
 }

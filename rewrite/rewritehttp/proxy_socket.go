@@ -15,6 +15,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/readdress/readdress/internal/httpcopy"
 	"github.com/readdress/readdress/internal/httpedit"
 )
 
@@ -77,7 +78,7 @@ func (c *patientConn) causeOfEOF() error {
 		<-c.writing
 	case <-time.After(maxWaitForWrite): // it is blocked, so there has been no reset
 	}
-	if err := c.writeErr.Load(); err != nil && !isBrokenPipe(*err) {
+	if err := c.writeErr.Load(); err != nil && !httpcopy.IsBrokenPipe(*err) {
 		return *err
 	}
 	return io.EOF

@@ -112,12 +112,14 @@ func (x *publicExchange) finish(w *ResponseWriter) {
 // hasPublicPath reports whether a cookie from a handler behind rec has the client's Path already. An application that
 // writes its prefix into redirects may write it there too, as Gitea does, or may leave the Path at /, as Flask does.
 func hasPublicPath(cookie string, kinds httpcopy.Kinds, rec *httpcopy.Record) bool {
-	return kinds.Has(rewrite.MapCookiePath) || kinds.Has(rewrite.MapLocation) && liesBelow(httpcopy.CookieOf(cookie).Path, prefixOf(rec))
+	return kinds.Has(rewrite.MapCookiePath) || kinds.Has(rewrite.MapLocation) && pathLiesBelow(httpcopy.CookieOf(cookie).Path, prefixOf(rec))
 }
 
 // markAsFinished marks the path of a URL or a cookie, and returns that value.
 func (x *publicExchange) markAsFinished(header, value string) string {
 	key := httpcopy.KeyOf(header, value)
-	x.record.SetMark(key, httpcopy.Mark{Path: httpcopy.Finished, Origin: x.record.MarkOf(key).Origin})
+	mark := x.record.MarkOf(key)
+	mark.Path = httpcopy.Finished
+	x.record.SetMark(key, mark)
 	return value
 }

@@ -94,10 +94,11 @@ func (c *checker) checkForgottenWeights(items []*yaml.Node, t reflect.Type) {
 			forgotten = append(forgotten, item)
 		}
 	}
+	if sum == 0 || sum == 100 {
+		return
+	}
 	for _, item := range forgotten {
-		if sum != 0 && sum != 100 {
-			c.failf(item, "this backend has no weight, and so would get no requests: write its share, as in weight: 1, or weight: 0 if it should get none")
-		}
+		c.failf(item, "this backend has no weight, and so would get no requests: write its share, as in weight: 1, or weight: 0 if it should get none")
 	}
 }
 

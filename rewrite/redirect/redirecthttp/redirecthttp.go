@@ -30,7 +30,7 @@ func Handler(l *redirect.List, in *rewrite.Input, next http.Handler) http.Handle
 	if next == nil {
 		next = http.NotFoundHandler()
 	}
-	return rewritehttp.Middleware(nil, rewrite.AfterLocation, in, &handler{l, next})
+	return rewritehttp.Middleware(nil, rewrite.AfterLocation, in, &httpcopy.Passage{HandlerFunc: handler{l, next}.serve, Next: next})
 }
 
 // A handler gets its requests from a Middleware.
@@ -39,7 +39,7 @@ type handler struct {
 	next http.Handler
 }
 
-func (h *handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+func (h handler) serve(w http.ResponseWriter, r *http.Request) {
 	u, _ := rewritehttp.URL(r) // the Middleware has checked it
 	u = httpcopy.RecordOf(r).BeforeBalancer(u)
 	answer, names, err := inredirect.FindVarying(h.list, u, rewritehttp.Of(r))

@@ -1,4 +1,0 @@
-package rewritehttp
-
-// isBrokenPipe is false, because Plan 9 has no EPIPE.
-func isBrokenPipe(error) bool { return false }
