@@ -19,7 +19,7 @@
 // JSON from files, folders or standard input ("-"). No cluster is needed.
 //
 // The exit status is 0 for success, 1 for findings (errors, warnings, failed
-// tests or differences) and 2 for unusable input or arguments.
+// tests, differences or an undecided diff) and 2 for unusable input or arguments.
 //
 // "readdress COMMAND -h" lists a command's flags. The manual is docs/gateway/tool.md in
 // the repository, and the schema folder describes the JSON formats. Set NO_COLOR to
@@ -206,7 +206,7 @@
 //   - The labels of a route or of a workload's pods count if the selector of a policy or a
 //     controller's flag may ask for them.
 //
-// Beside a kustomization that gets a note, a Chart.yaml, a Flux Kustomization or
+// Beside a kustomization that is not plain, a Chart.yaml, a Flux Kustomization or
 // an Application of Argo CD, everything counts: all files of two folders but those of Git, or all objects of
 // two files or pipes. No exemption changes that.
 //

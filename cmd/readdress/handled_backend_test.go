@@ -31,7 +31,7 @@ spec:
 	header := file("headers: {customRequestHeaders: {X-A: b}}")
 	exit, output := runInProcess("lint -handled Middleware -f " + header)
 	assert.Equal(t, 0, exit, output)
-	exit, output = runInProcess("diff -handled Middleware " + header + " " + file("headers: {customRequestHeaders: {X-A: c}}"))
+	exit, output = runInProcess("diff -require-proof=false -handled Middleware " + header + " " + file("headers: {customRequestHeaders: {X-A: c}}"))
 	assert.Equal(t, 1, exit, output)
 
 	for _, guard := range []string{"ipAllowList: {sourceRange: [192.0.2.0/24]}", "plugin: {login: {realm: staff}}"} {

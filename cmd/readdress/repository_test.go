@@ -139,6 +139,7 @@ func TestRepository(t *testing.T) {
 		"namespace and typo":       {tree{"kustomization.yaml": "namespace: store\nresources: [a.yaml, s.yaml]", "a.yaml": apiIngress, "s.yaml": service}, unrendered, "kubectl kustomize", false},
 		"Service with a suffix":    {renamed("web-green"), unrendered, "kubectl kustomize a", false},
 		"other Service":            {renamed("shop"), "error unknown-service", "", false},
+		"typo beside images":       {tree{"a/kustomization.yaml": "resources: [s.yaml]\nimages: [a]", "a/s.yaml": service, "i.yaml": renamed("webb")["i.yaml"]}, "error unknown-service", "", false},
 		"unlisted route":           {tree{"a/kustomization.yaml": "resources: []", "a/i.yaml": apiIngress}, unrendered, "which has a route", false},
 		"host of an overlay":       {overlay("api"), unrendered, "kubectl kustomize o", true},
 		"kustomize variable":       {tree{"kustomization.yaml": "resources: [a.yaml]\nvars: [{name: A}]", "a.yaml": edited(apiIngress, "shop.example", "$(A)")}, unrendered, "", true},
@@ -175,6 +176,15 @@ func TestRepository(t *testing.T) {
 				assert.Equal(t, exitUnusable, exit, out)
 			}
 		})
+	}
+}
+
+func TestRoutesThatAKustomizationContradictsAreStillCheckedWithAWarning(t *testing.T) {
+	enterRepository(t, tree{"a/kustomization.yaml": "resources: []", "a/i.yaml": edited(apiIngress, "  tls:", "  #")})
+	for _, command := range []string{"diff a a", "convert -to httproute -verify a", "explain -f a https://shop.example/api"} {
+		exit, out := runInProcess(command)
+		assert.Equal(t, exitOK, exit, out)
+		assert.Contains(t, out, "a/i.yaml, which has a", command)
 	}
 }
 

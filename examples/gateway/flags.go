@@ -77,7 +77,7 @@ func parseFlags() *settings {
 		return nil
 	})
 	flag.Func("trusted-header", "accept only this forwarding `header` and X-Forwarded-For from a trusted proxy\n(repeatable; * for all; default X-Forwarded-Proto)", func(v string) error {
-		if !httpguts.ValidHeaderFieldName(v) {
+		if !httpguts.ValidHeaderFieldName(v) || v != "*" && strings.Contains(v, "*") {
 			return errors.New("write one name, such as X-Forwarded-Proto")
 		}
 		s.forwarded.Pass = append(s.forwarded.Pass, v)

@@ -139,7 +139,8 @@ func (c *candidate) withoutCanary() *candidate {
 	return c
 }
 
-// matchesAllOf reports whether c, or its route without a canary's conditions, matches every request of inner.
+// matchesAllOf reports whether c, or its route without a canary's conditions, matches all paths of inner, and has
+// no conditions or the same ones.
 func (c *candidate) matchesAllOf(inner *candidate) bool {
 	c = c.withoutCanary()
 	return c.Covers(&inner.Path) && (!c.isConditional() || inner.home.matchOf(c).when == inner.home.matchOf(inner).when)

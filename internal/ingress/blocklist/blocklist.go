@@ -34,3 +34,6 @@ func (l *List) Blocks(sent []string) bool {
 func (l *List) has(value string) bool {
 	return l.values[strings.ToLower(value)] || slices.ContainsFunc(l.patterns, func(re *regexp.Regexp) bool { return re.MatchString(value) })
 }
+
+// A CallKey is the context key under which the gateway gives its policies a value with the method ReceivedValues.
+type CallKey struct{}

@@ -77,14 +77,16 @@ func TestAnIngressRouteThatGuardsAServedServiceGetsItsFilesRefused(t *testing.T)
 		"{middlewares: null, services: [{name: app}]}":              false,
 		route("back", "app"):                                        true,
 
-		"{services: [{name: app, middlewares: [{name: login}]}]}":                true,
-		"{services: [{name: app, middlewares: [{name: strip}]}]}":                false,
-		"{services: [{name: app}, {name: other, middlewares: [{name: login}]}]}": false,
-		"{services: [{name: locked, kind: TraefikService}]}":                     true,
-		"{services: [{name: outer, kind: TraefikService}]}":                      true,
-		"{services: [{name: half, kind: TraefikService}]}":                       false,
-		route("login", "noop@internal, kind: TraefikService"):                    true,
-		route("strip", "noop@internal, kind: TraefikService"):                    false,
+		"{services: [{name: app, middlewares: [{name: login}]}]}":                  true,
+		"{services: [{name: app, middlewares: [{name: strip}]}]}":                  false,
+		"{services: [{name: app}, {name: other, middlewares: [{name: login}]}]}":   false,
+		"{services: [{name: locked, kind: TraefikService}]}":                       true,
+		"{services: [{name: outer, kind: TraefikService}]}":                        true,
+		"{services: [{name: far, kind: TraefikService}]}":                          false,
+		"{services: [{name: half, kind: TraefikService}]}":                         false,
+		"{services: [{name: default-locked@kubernetescrd, kind: TraefikService}]}": true,
+		route("login", "noop@internal, kind: TraefikService"):                      true,
+		route("strip", "noop@internal, kind: TraefikService"):                      false,
 	} {
 		for _, open := range []string{openIngress, oldIngress, openRoute, proxyText("routes: [{services: [{name: app, port: 80}]}]")} {
 			s, _ := loadText(t, strings.Replace(open, "CLASS", "traefik", 1)+ingressRouteText(routes), nil)
@@ -123,6 +125,16 @@ func TestTheGuardOfAParentIngressRouteCountsForItsDescendants(t *testing.T) {
 		s, _ = loadText(t, openRoute+ingressRouteText("{middlewares: [{name: strip}]}")+children, nil)
 		assert.NoError(t, s.Err(), children)
 	}
+}
+
+func TestTheMiddlewareOfAReferenceIsInTheNamespaceOfItsService(t *testing.T) {
+	const route = "\n---\n{apiVersion: traefik.io/v1alpha1, kind: IngressRoute, metadata: {name: a, namespace: b}, " +
+		"spec: {routes: [{services: [{name: app, namespace: default, middlewares: [{name: m}]}]}]}}"
+	const guard, harmless = "basicAuth: {secret: users}", "compress: {}"
+	s, _ := loadText(t, openRoute+route+middlewareText("m", guard)+middlewareText("m, namespace: b", harmless), nil)
+	assert.Error(t, s.Err())
+	s, _ = loadText(t, openRoute+route+middlewareText("m", harmless), nil)
+	assert.NoError(t, s.Err())
 }
 
 func TestSettingsThatKeepNobodyOutCloseNothing(t *testing.T) {

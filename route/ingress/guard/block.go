@@ -13,7 +13,11 @@ func blockHeader(spec *policy.HeaderBlock) middleware {
 	list := blocklist.New(spec.Values, spec.Patterns)
 	return func(_ *site.Route, next http.Handler) http.Handler {
 		return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-			if list.Blocks(r.Header.Values(spec.Header)) {
+			var received []string
+			if call, ok := r.Context().Value(blocklist.CallKey{}).(interface{ ReceivedValues(string) []string }); ok {
+				received = call.ReceivedValues(spec.Header)
+			}
+			if list.Blocks(r.Header.Values(spec.Header)) || len(received) > 0 && list.Blocks(received) {
 				refuse(w, r, http.StatusForbidden)
 			} else {
 				next.ServeHTTP(w, r)

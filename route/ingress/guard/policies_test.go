@@ -224,3 +224,9 @@ func TestErrorPagesOfAGuardedServiceAreReported(t *testing.T) {
 		assert.Equal(t, c.reported, slices.ContainsFunc(problems, func(p ingress.Problem) bool { return p.Code == ingress.CodeBypass }), objects)
 	}
 }
+
+func TestABlockSeesAForwardingHeaderThatTheBackendDoesNotGet(t *testing.T) {
+	r := serveFile(t, `- {upstream: "x:1", policies: [{header_block: {header: CF-Connecting-IP, values: [203.0.113.9]}}]}`)
+	assert.Equal(t, 403, r.get(outsider, "/", "CF-Connecting-IP", "203.0.113.9").Code)
+	assert.Equal(t, 200, r.get(outsider, "/", "CF-Connecting-IP", "203.0.113.8").Code)
+}

@@ -35,7 +35,7 @@ type folder struct {
 	ordered        []*kustomization            // the same, in the order of the files
 	listers        map[string][]*kustomization // by each file or directory that they list
 	changers       map[string]*kustomization   // caches changerOf
-	followed       map[[2]string]string        // caches follow
+	followed       map[string]visit            // caches follow
 	patches        map[string]bool             // the files that kustomizations name as patches
 	forTool        survey.Folder
 }
@@ -55,7 +55,7 @@ func (f *folder) readAll() error {
 		if isPatch || slices.Contains(kustomizationNames, path.Base(file)) || f.addToChart(file) {
 			continue
 		}
-		firstOfFile, firstObject := len(s.Problems), len(s.objects)
+		firstOfFile, firstRoute := len(s.Problems), len(s.routeNamespaces)
 		err := f.read(file)
 		if other, ok := errors.AsType[*notManifestError](err); ok { // such as package.json
 			errNoInput = other.err
@@ -68,7 +68,7 @@ func (f *folder) readAll() error {
 		} else { // a manifest
 			foundInput = true
 			f.noteUnlisted(file)
-			f.noteRoutes(file, s.objects[firstObject:])
+			f.noteRoutes(file, s.routeNamespaces[firstRoute:])
 			f.excuseData(file, s.Problems[firstOfFile:])
 		}
 		if slices.ContainsFunc(s.byFile[f.show(file)], func(o *surveyed) bool { return o.Ref.Name != "" }) {
@@ -126,6 +126,7 @@ func (f *folder) reportSources(files []string) (mayHaveRoutes bool, errs []error
 	if !s.Survey {
 		return mayHaveRoutes, errs
 	}
+	mayRename := slices.ContainsFunc(f.ordered, func(k *kustomization) bool { return k.departure == opaque || k.affix() != nil })
 	f.forTool.Homes = make(map[string][]string)
 	for _, file := range files {
 		home := f.homeOf(file)
@@ -137,7 +138,9 @@ func (f *folder) reportSources(files []string) (mayHaveRoutes bool, errs []error
 			for _, o := range s.byFile[f.show(file)] {
 				o.changedBy = &k.gap
 				s.addName(o.Ref.Kind, o.Ref.Name, o.changedBy)
-				put(&s.kustomized, [2]string{o.Ref.Kind, o.Ref.Name}, o.changedBy)
+				if mayRename {
+					put(&s.kustomized, [2]string{o.Ref.Kind, o.Ref.Name}, o.changedBy)
+				}
 			}
 		}
 	}

@@ -45,6 +45,10 @@ type kustomization struct {
 	file      *document.File
 }
 
+func (k *kustomization) affix() *document.Node {
+	return cmp.Or(k.renamers["nameprefix"], k.renamers["namesuffix"])
+}
+
 // depart records one way in which k differs from its files. The gap names the first of the worst. at may be nil.
 func (k *kustomization) depart(how departure, at *document.Node, what string) {
 	if how <= k.departure {
@@ -167,13 +171,10 @@ func (f *folder) noteUnlisted(name string) {
 	}
 }
 
-// noteRoutes marks the kustomizations that contradict the routes among the objects of a file.
-func (f *folder) noteRoutes(file string, objects []*Object) {
-	for _, o := range objects {
-		if !slices.Contains(routeKinds, o.Ref.Kind) {
-			continue
-		}
-		if omitted := f.follow(file, o.Ref.Namespace); omitted != "" {
+// noteRoutes marks the kustomizations that contradict the routes of a file, whose namespaces it gets.
+func (f *folder) noteRoutes(file string, namespaces []string) {
+	for _, namespace := range namespaces {
+		if omitted := f.follow(file, namespace); omitted != "" {
 			f.owner(omitted).depart(contrary, nil, "does not list "+shellWord(f.show(omitted))+", which has a route")
 		}
 	}
@@ -182,27 +183,30 @@ func (f *folder) noteRoutes(file string, objects []*Object) {
 // follow takes a file or a directory with a route in namespace through every kustomization that lists it, and marks
 // those that move or rename the route. If the route is not deployed, it returns the path that its owner leaves out.
 func (f *folder) follow(name, namespace string) (omitted string) {
-	key := [2]string{name, namespace}
-	if known, isKnown := f.followed[key]; isKnown {
-		return known
+	if known, isKnown := f.followed[name]; isKnown && (known.namespace == namespace || known.namespace == "") {
+		return known.omitted
+	} else if isKnown {
+		namespace = "" // routes in two namespaces contradict any, so no third visit is needed
 	}
 	if f.owner(name) != nil {
 		omitted = name
 	}
-	put(&f.followed, key, omitted) // which ends a cycle of kustomizations
+	put(&f.followed, name, visit{namespace, omitted}) // which ends a cycle of kustomizations
 	for _, k := range f.listers[name] {
 		if to := k.renamers["namespace"]; to != nil && to.Text() != namespace {
 			k.depart(contrary, to, "moves a route to another namespace")
-		} else if affix := cmp.Or(k.renamers["nameprefix"], k.renamers["namesuffix"]); affix != nil {
-			k.depart(contrary, affix, "renames a route")
+		} else if k.affix() != nil {
+			k.depart(contrary, k.affix(), "renames a route")
 		}
 		if above := f.follow(k.dir, namespace); omitted != "" {
 			omitted = above
 		}
 	}
-	f.followed[key] = omitted
+	f.followed[name] = visit{namespace, omitted}
 	return omitted
 }
+
+type visit struct{ namespace, omitted string }
 
 // changerOf returns a kustomization that is not plain and may change or leave out a file or a directory, or nil.
 func (f *folder) changerOf(name string) *kustomization {

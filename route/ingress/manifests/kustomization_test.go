@@ -130,3 +130,18 @@ func TestAKustomizationThatContradictsARouteGetsItsFolderRefused(t *testing.T) {
 		}
 	}
 }
+
+func TestEveryRouteOfAKustomizationCounts(t *testing.T) {
+	route := func(namespace string) string {
+		return "{apiVersion: networking.k8s.io/v1, kind: Ingress, metadata: {name: a, namespace: " + namespace + "}}\n---\n"
+	}
+	for _, routes := range []string{route("first"), route("prod") + route("b"), route("prod") + route("prod") + route("b") + route("c")} {
+		err := new(manifests.Set).ReadFS(fstest.MapFS{
+			"a/route.yaml":         {Data: []byte(route("first"))}, // of which b may have a duplicate
+			"b/route.yaml":         {Data: []byte(routes)},
+			"b/kustomization.yaml": {Data: []byte("resources: [route.yaml]")},
+			"c/kustomization.yaml": {Data: []byte("resources: [../b]\nnamespace: prod")},
+		}, ".")
+		assert.ErrorContains(t, err, "moves a route", routes)
+	}
+}

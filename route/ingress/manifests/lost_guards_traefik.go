@@ -21,10 +21,11 @@ func (s *Set) bypassedIngressRoutes() []Problem {
 	}
 	backends, mayGuard := s.backendLinks(), s.middlewareMayGuard()
 	mayBeServed := s.backendMayBeServed(backends)
-	// A route and a reference to a backend can both have Middlewares.
+	// A route and a reference to a backend can both have Middlewares. Those of a reference are in the backend's namespace.
 	hasGuard := func(o *Object, n *document.Node) (found bool) {
+		scope := &Object{Ref: ingress.ObjectRef{Namespace: cmp.Or(n.Get("namespace").Text(), o.Ref.Namespace)}}
 		for key, value := range n.Members() {
-			found = found || names.Mistyped(key.Text(), []string{"middlewares"}) != "" && slices.ContainsFunc(o.refsTo("Middleware", itemsOf(value)), mayGuard)
+			found = found || names.Mistyped(key.Text(), []string{"middlewares"}) != "" && slices.ContainsFunc(scope.refsTo("Middleware", itemsOf(value)), mayGuard)
 		}
 		return found
 	}
@@ -35,7 +36,9 @@ func (s *Set) bypassedIngressRoutes() []Problem {
 			guardsServed[traefikRef(o.Ref)] = true
 		}
 	}
-	leadsToGuard := backends.leadTo(func(ref ingress.ObjectRef) bool { return guardsServed[ref] })
+	leadsToGuard := backends.leadTo(func(ref ingress.ObjectRef) bool {
+		return guardsServed[ref] || len(guardsServed) > 0 && backends.lacks(ref)
+	})
 	var found Set // s must not change once it has been read
 	for _, o := range s.unreadRoutes {
 		for route := range o.root().Get("spec", "routes").Items() {
@@ -75,8 +78,7 @@ func (s *Set) backendLinks() links {
 }
 
 // backendMayBeServed returns a test for whether a backend leads to one of an Ingress, an HTTPRoute or an HTTPProxy,
-// or to a missing TraefikService. One of another provider, such as api@internal, is not taken to be missing.
-// A guard in front of noop@internal, which only answers, keeps its requests from whichever route would be next.
+// to a missing TraefikService, or to noop@internal, whose guard keeps requests from whichever route would be next.
 func (s *Set) backendMayBeServed(backends links) func(ingress.ObjectRef) bool {
 	served := make(map[ingress.ObjectRef]bool)
 	for _, o := range s.objects {
@@ -88,9 +90,7 @@ func (s *Set) backendMayBeServed(backends links) func(ingress.ObjectRef) bool {
 	}
 	backends.spread(served)
 	return backends.leadTo(func(ref ingress.ObjectRef) bool {
-		_, isPresent := backends[ref]
-		isMissing := ref.Kind == "TraefikService" && !isPresent && !strings.Contains(ref.Name, "@")
-		return served[ref] || (isMissing || ref.Name == "noop@internal") && len(served) > 0
+		return served[ref] || (backends.lacks(ref) || ref.Name == "noop@internal") && len(served) > 0
 	})
 }
 
@@ -164,6 +164,12 @@ func traefikRef(ref ingress.ObjectRef) ingress.ObjectRef {
 
 // links say which objects each object names. They may form cycles.
 type links map[ingress.ObjectRef][]ingress.ObjectRef
+
+// lacks reports whether ref is a missing TraefikService. One of another provider, such as api@internal, is not.
+func (l links) lacks(ref ingress.ObjectRef) bool {
+	_, isPresent := l[ref]
+	return ref.Kind == "TraefikService" && !isPresent && !strings.Contains(ref.Name, "@")
+}
 
 // spread adds to a set all that its members lead to.
 func (l links) spread(set map[ingress.ObjectRef]bool) {

@@ -76,8 +76,9 @@ const (
 	// if it looks like a routing object, and otherwise a note. Fix: correct the syntax.
 	CodeUnreadable ingress.Code = "manifest-unreadable" // traits: Unread
 	// CodeUnrendered: Helm, kustomize, Flux or SOPS changes a source before the cluster
-	// gets it. That is a warning if routes cannot be checked because of it, and otherwise
-	// a note. Fix: check the output of the command in the message.
+	// gets it. That is a warning if routes cannot be checked because of it, or are not
+	// deployed as they are written, and otherwise a note.
+	// Fix: check the output of the command in the message.
 	CodeUnrendered ingress.Code = "manifest-unrendered" // traits: Unread
 )
 

@@ -9,7 +9,7 @@ import (
 )
 
 // HeaderBlock refuses requests with 403 by the value of a header, such as User-Agent.
-// A header that is absent counts as empty.
+// A header that is absent counts as empty. A value counts even if the proxy keeps it from the backend.
 type HeaderBlock struct {
 	Header string `json:"header"`
 	// Values are compared with the whole value, without regard to letter case.

@@ -90,7 +90,7 @@ func (c valueCheck) checkHeaders(parent string, request, response []ingress.Head
 
 const (
 	leaveToProxy   = "leave it out, because the proxy sets it itself"
-	leaveToTrusted = "leave it out, because the proxy passes it on from trusted proxies"
+	leaveToTrusted = "leave it out, and accept it from trusted proxies with Forwarded.Pass or -trusted-header"
 )
 
 // isSetByProxy reports whether package sitehttp gives every request this forwarding header.

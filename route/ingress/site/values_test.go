@@ -127,7 +127,7 @@ func TestNoAdviceLetsAClientForgeAForwardingHeader(t *testing.T) {
 		{fixed, "X-Forwarded-For", "$proxy_add_x_forwarded_for", "leave it out, because the proxy sets"},
 		{fixed, "x-real-ip", "{remote_host}", "leave it out, because the proxy sets"},
 		{fixed, "X-Forwarded-Proto", "$scheme", "leave it out, because the proxy sets"},
-		{fixed, "Forwarded", "host=$host, $http_forwarded", "leave it out, because the proxy passes"},
+		{fixed, "Forwarded", "host=$host, $http_forwarded", "leave it out, and accept it from trusted proxies"},
 		{fixed, "X-Original-URI", "$request_uri", "request_templates"},
 		{`response_headers: {%s: "%s"}`, "X-Real-IP", "$remote_addr", "response_templates"},
 

@@ -9,6 +9,7 @@ import (
 	"net/netip"
 	"sync/atomic"
 
+	"github.com/readdress/readdress/internal/ingress/blocklist"
 	"github.com/readdress/readdress/route/ingress/policy"
 	"github.com/readdress/readdress/route/ingress/site"
 )
@@ -25,13 +26,16 @@ type call struct {
 	peer     peer
 	received received
 	before   Record
-	claims   http.Header // as received, unless a trusted proxy has named the client
+	header   http.Header // as received
 	client   *downstream
 	passed   atomic.Bool
 	after    atomic.Pointer[Record]
 }
 
-type callKey struct{}
+type callKey = blocklist.CallKey
+
+// ReceivedValues lets a HeaderBlock see a forwarding header that the backend does not get.
+func (c *call) ReceivedValues(header string) []string { return c.header.Values(header) }
 
 // ClientOf returns the client of a request within Options.Middleware. For any
 // other request it returns the zero Client.
@@ -50,10 +54,10 @@ func ClientOf(r *http.Request) Client {
 func ClaimedAddrs(r *http.Request, header string) iter.Seq[netip.Addr] {
 	return func(yield func(netip.Addr) bool) {
 		c, ok := r.Context().Value(callKey{}).(*call)
-		if !ok {
+		if !ok || c.peer.client != c.peer.addr {
 			return
 		}
-		for hop := range lastToFirst(c.claims.Values(header)) {
+		for hop := range lastToFirst(c.header.Values(header)) {
 			if !yield(parseAddr(hop)) {
 				return
 			}
@@ -107,10 +111,7 @@ func (h *Handler) middleware(r *site.Route) (http.Handler, map[*policy.Policy]*j
 func (x *exchange) callMiddleware(out *recorder, limits []*junction) {
 	c := &call{
 		h: x.h, decision: x.decision, route: x.route, limits: limits,
-		peer: x.peer, received: x.received, client: x.client, before: x.rec,
-	}
-	if x.peer.client == x.peer.addr {
-		c.claims = x.r.Header
+		peer: x.peer, received: x.received, client: x.client, before: x.rec, header: x.r.Header,
 	}
 	c.after.Store(&c.before)
 	defer func() { x.rec = *c.after.Load() }()

@@ -28,6 +28,7 @@ func (c *conversion) addFindings() error {
 	}
 	for _, d := range diagnostics {
 		switch code := ingress.Code(d.Code); {
+		case d.IsOfContraryRoute(): // the command has said that already
 		case d.Level == ingress.Error || d.Unread():
 			r.Findings, r.Incomplete = append(r.Findings, d), true
 		case quirks[code] != "", traits.Has(code, traits.Universal):

@@ -111,7 +111,7 @@ func Explain(c *engine.Config, x *engine.Explanation, all []Diagnostic) (list []
 				x.Dropped = append(x.Dropped, engine.Dropped{What: what, Code: string(why.Code), Detail: why.Detail, At: engine.NewPosition(d.At)})
 				named[what] = true
 			}
-		case chosen != nil && d.from.Source.Object() == object, code == manifests.CodeGuard: // which may cover any route
+		case chosen != nil && d.from.Source.Object() == object, code == manifests.CodeGuard, d.IsOfContraryRoute(): // which may cover any route
 		case !slices.ContainsFunc(x.Visibility, func(v engine.Visibility) bool { return v.Entry != "" && v.Entry == d.Object }):
 			others = append(others, d)
 			continue

@@ -13,6 +13,7 @@ import (
 	"github.com/readdress/readdress/annotation"
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
 	"github.com/readdress/readdress/cmd/readdress/internal/term"
+	"github.com/readdress/readdress/internal/cause"
 	"github.com/readdress/readdress/internal/document"
 	"github.com/readdress/readdress/internal/ingress/traits"
 	"github.com/readdress/readdress/internal/jsonread"
@@ -179,8 +180,11 @@ func Faults(list []Diagnostic) int {
 
 // Unread reports whether d is about an object whose routes or guards are missing altogether.
 func (d *Diagnostic) Unread() bool {
-	return d.Level != ingress.Note && traits.Has(d.Code, traits.Unread)
+	return d.Level != ingress.Note && traits.Has(d.Code, traits.Unread) && !d.IsOfContraryRoute()
 }
+
+// IsOfContraryRoute reports whether d is about a kustomization that leaves out, moves or renames a route.
+func (d *Diagnostic) IsOfContraryRoute() bool { return errors.Is(d.from.Err, cause.ErrContraryRoute) }
 
 // Message returns what stands behind the code.
 func (d *Diagnostic) Message() string {

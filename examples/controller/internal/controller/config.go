@@ -115,7 +115,7 @@ func (c *Config) RegisterFlags(fs *flag.FlagSet) {
 		return err
 	})
 	fs.Func("trusted-header", "accept only this forwarding `header` and X-Forwarded-For from a trusted proxy (repeatable; * for all; default X-Forwarded-Proto)", func(s string) error {
-		if !httpguts.ValidHeaderFieldName(s) {
+		if !httpguts.ValidHeaderFieldName(s) || s != "*" && strings.Contains(s, "*") {
 			return errors.New("write one name, such as X-Forwarded-Proto")
 		}
 		c.TrustedHeaders = append(c.TrustedHeaders, s)

@@ -39,12 +39,8 @@ func RareReadings(p string) (list []string) {
 	return slices.Compact(list)
 }
 
-// endOfName matches a slash or a semicolon, or the escape of one of them or of a backslash.
-const endOfName = `(?:[/;]|%2F|%3B|%5C)`
-
 var (
 	escapedEscape = regexp.MustCompile(`%25([[:xdigit:]]{2})`)
-	padding       = regexp.MustCompile(`(?i)%0[09AD]|` + endOfName + `%20|(?:%20|%2E|\.)(?:$|` + endOfName + `)`)
 	decodedName   = regexp.MustCompile(`[^/;]+`)
 	whiteSpace    = strings.NewReplacer("%20", " ", "%09", "", "%0A", "", "%0a", "", "%0D", "", "%0d", "")
 )
@@ -52,9 +48,7 @@ var (
 // appendUnpadded adds /admin/x for /%20adm%09in./x%00y. Windows and some frameworks drop the outer spaces and the
 // final dots of a name, parsers of URLs drop tabs and line breaks, and NUL ends a string in C.
 func appendUnpadded(list []string, p string) []string {
-	has := func(text string) bool { return strings.Contains(p, text) }
-	mayBePadded := has("%0") || has("%2") || has("./") || has(".;") || has(".%") || strings.HasSuffix(p, ".")
-	if !mayBePadded || !padding.MatchString(p) { // the first is much quicker to tell
+	if !strings.Contains(p, "%") && !strings.Contains(p, ".") || !isPadded(p) { // the first tests are quicker
 		return list
 	}
 	p, _, _ = strings.Cut(whiteSpace.Replace(backslashes.Replace(Decode(p))), "%00")
@@ -63,6 +57,20 @@ func appendUnpadded(list []string, p string) []string {
 		return strings.ReplaceAll(strings.Trim(name, " "), " ", "%20")
 	})
 	return appendResolved(list, loosest(p))
+}
+
+func isPadded(p string) bool {
+	endsName := func(c byte) bool { return c == '/' || c == ';' || c == '\\' }
+	var last byte
+	for i := 0; i < len(p); {
+		c, width := escape.OctetAt(p, i)
+		isControl := c == 0 || c == '\t' || c == '\n' || c == '\r'
+		if isControl || c == ' ' && endsName(last) || (last == ' ' || last == '.') && endsName(c) {
+			return true
+		}
+		last, i = c, i+width
+	}
+	return last == ' ' || last == '.'
 }
 
 // LastValues returns query as PHP and Rails read the parameters with the given names, which take the last value of a
