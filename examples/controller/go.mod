@@ -9,9 +9,10 @@ require (
 	github.com/pires/go-proxyproto v0.16.0
 	github.com/prometheus/client_golang v1.25.0
 	github.com/prometheus/procfs v0.23.0
-	github.com/readdress/readdress v0.0.0-20270108132638-0b7105ed55c0
+	github.com/readdress/readdress v0.0.0-20270108162838-8d71c059d92a
 	github.com/stretchr/testify v1.12.1
 	github.com/tg123/go-htpasswd v1.2.5
+	golang.org/x/net v0.65.0
 	golang.org/x/sync v0.25.0
 	k8s.io/api v0.38.0
 	k8s.io/apimachinery v0.38.0
@@ -42,7 +43,6 @@ require (
 	go.yaml.in/yaml/v2 v2.4.4 // indirect
 	go.yaml.in/yaml/v3 v3.0.6 // indirect
 	golang.org/x/crypto v0.62.0 // indirect
-	golang.org/x/net v0.65.0 // indirect
 	golang.org/x/oauth2 v0.37.0 // indirect
 	golang.org/x/sys v0.51.0 // indirect
 	golang.org/x/term v0.49.0 // indirect
