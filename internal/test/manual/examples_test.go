@@ -16,6 +16,24 @@ import (
 	"github.com/readdress/readdress/split"
 )
 
+func Example_apply() {
+	program, err := rewrite.Compile([]rewrite.Rule{{Action: rewrite.ReplacePathPrefix("/api", "/v2")}}, nil)
+	if err != nil {
+		log.Fatal(err)
+	}
+	u := rewrite.URL{Scheme: "https", Host: "shop.example", Path: "/api/a%2Fb", RawQuery: "page=2"}
+	err = new(rewrite.Input).Clean(&u, nil) // for each request; it refuses /api/../admin
+	if err == nil {
+		_, err = program.Apply(rewrite.AfterLocation, &u, nil)
+	}
+	if err != nil {
+		fmt.Println(400, err)
+		return
+	}
+	fmt.Println(u) // https://shop.example/v2/a%2Fb?page=2
+	// Output: https://shop.example/v2/a%2Fb?page=2
+}
+
 func Example_stickyCanary() {
 	backends := []split.Backend{{Name: "stable", Weight: 90}, {Name: "canary", Weight: 10}}
 	picker, err := split.New(backends, &split.Options{Salt: split.Hash("checkout")})
