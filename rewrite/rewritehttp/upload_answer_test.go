@@ -128,7 +128,8 @@ func TestABodyThatTheProgramHasClosedIsNotTheClientsFault(t *testing.T) {
 func TestLiveNginxGetsTheEndOfAnEarlyAnswer(t *testing.T) {
 	nginx, address := live.Find(t, "nginx", "nginx-light"), live.ReserveAddr(t)
 	proxy := serve(t, quietProxy(rawBackend(t, func(conn net.Conn, r *http.Request) {
-		io.WriteString(conn, streamedHead)
+		// Without that header, the next upload could take this connection just before it is closed.
+		io.WriteString(conn, strings.Replace(streamedHead, "\r\n", "\r\nConnection: close\r\n", 1))
 		io.Copy(io.Discard, r.Body)
 		io.WriteString(conn, streamedTail)
 	})))
