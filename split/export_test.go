@@ -1,5 +1,7 @@
 package split
 
+import "slices"
+
 // Representation is the form in which a picker holds its schedule.
 func Representation(p *Picker) string { return p.kind.String() }
 
@@ -49,3 +51,10 @@ const ClearLead = clearLead
 
 // IsCloseCall reports whether PickHash needs the scores for h, although the weights are equal.
 func IsCloseCall(p *Picker, h uint64) bool { return clearWinner(p.targets, p.key(h)) < 0 }
+
+// LeavesOutOnlyHigherScores checks the highest number that is unlikely for each target, and that only the exact bits decide.
+func LeavesOutOnlyHigherScores(p *Picker) bool {
+	return !slices.ContainsFunc(p.targets, func(c target) bool {
+		return c.likelyFrom<<31 != 0 || c.likelyFrom > 0 && leastNegLog2(c.likelyFrom-1) <= p.likelyScore*c.weight
+	})
+}

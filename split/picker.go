@@ -94,6 +94,7 @@ type Picker struct {
 	earlierPicks uint64   // of the pickers that this one continues, so that PickLeast does not repeat its draws
 	invalid      []bool   // indexed like members; nil if all backends are valid
 	fastFrom     uint64   // first pick that needs only a table lookup, or MaxUint64
+	likelyScore  uint64   // see setLikelyScore
 	equalWeights bool     // of all targets
 	hadChoice    bool     // this picker or a predecessor had two or more positive weights
 
@@ -161,6 +162,7 @@ func (p *Picker) setBackends(backends []Backend) error {
 	}
 	p.members = newMembers(backends)
 	p.targets = newTargets(p.members)
+	p.setLikelyScore()
 	p.equalWeights = !slices.ContainsFunc(p.targets, func(c target) bool { return c.weight != p.targets[0].weight })
 	p.salt = mix(p.opts.Salt * goldenRatio) // the product spreads similar salts apart
 	p.weightsUpTo = make([]uint64, len(backends))

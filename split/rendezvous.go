@@ -5,7 +5,7 @@ package split
 // The method is weighted rendezvous hashing. Each backend draws a random number u from the hash and its own
 // identity, and gets the score -log2(u/2^64). The lowest score/weight wins. With the weights 3 and 1 and the
 // scores 2 and 1, the first backend wins, because 2/3 is less than 1. The function rendezvous does this.
-// clearWinner and skipLosers are shortcuts that avoid logarithms, and must never change the winner.
+// clearWinner, likelyWinner and skipLosers are shortcuts that avoid logarithms, and must never change the winner.
 
 import (
 	"math"
@@ -20,14 +20,15 @@ import (
 type target struct {
 	halfMixedID uint64 // beginMix of member.hash
 	weight      uint64
-	index       int // in the caller's list of backends
+	index       int    // in the caller's list of backends
+	likelyFrom  uint64 // with a lower u, its score/weight is above Picker.likelyScore
 }
 
 func newTargets(members []member) []target {
 	var targets []target
 	for i, m := range members {
 		if m.weight > 0 {
-			targets = append(targets, target{beginMix(m.hash()), uint64(m.weight), i})
+			targets = append(targets, target{halfMixedID: beginMix(m.hash()), weight: uint64(m.weight), index: i})
 		}
 	}
 	return targets
@@ -53,8 +54,73 @@ func (p *Picker) PickHash(h uint64) (int, error) {
 		if i := clearWinner(p.targets, p.key(h)); i >= 0 {
 			return p.result(i)
 		}
+	} else if len(p.targets) >= maxLikely {
+		if i := p.likelyWinner(p.key(h)); i >= 0 {
+			return p.result(i)
+		}
 	}
 	return p.result(p.rendezvous(h, nil))
+}
+
+// setLikelyScore finds a score/weight that the winner stays below for 31 of 32 hashes: the lowest quotient times
+// the total weight is distributed like a single score.
+func (p *Picker) setLikelyScore() {
+	var total uint64
+	for _, c := range p.targets {
+		total += c.weight
+	}
+	p.likelyScore = 5 << logBits / max(total, 1)
+	for i, c := range p.targets {
+		// This solves leastNegLog2(u) > likelyScore*weight for u.
+		p.targets[i].likelyFrom = ^min(p.likelyScore*c.weight>>(logBits-31), 1<<31-1) << 33
+	}
+}
+
+// maxLikely is room for the targets that may stay below the likely score, of which there are five on average.
+const maxLikely = 16
+
+// likelyWinner is a faster rendezvous for unequal weights. It computes only the scores of those few targets, which
+// it finds without looking at a weight. It returns -1 if there are too many, or if none is low enough.
+func (p *Picker) likelyWinner(key uint64) int {
+	var likely [maxLikely]*target
+	n := findLikely(p.targets, key, &likely)
+	if n > maxLikely {
+		return -1
+	}
+	best := leader{-1, p.likelyScore, 1}
+	for _, c := range likely[:n] {
+		best = best.against(c, key)
+	}
+	return best.index
+}
+
+// findLikely counts the targets that may stay below the likely score, and stores them. The list is whole only if they fit.
+// Like skipLosers, it is a function of its own so that it keeps every value in a register.
+//
+//go:noinline
+func findLikely(targets []target, key uint64, likely *[maxLikely]*target) (n uint64) {
+	for i := range targets {
+		if c := &targets[i]; endMixHigh(key^c.halfMixedID) >= c.likelyFrom {
+			likely[n%maxLikely] = c
+			n++
+		}
+	}
+	return n
+}
+
+// A leader is the target with the lowest score/weight so far.
+type leader struct {
+	index         int
+	score, weight uint64
+}
+
+// against returns the better of l and c. The quotients are compared by cross-multiplying.
+func (l leader) against(c *target, key uint64) leader {
+	next := leader{c.index, negLog2(endMix(key ^ c.halfMixedID)), c.weight}
+	if next.score*l.weight < l.score*next.weight {
+		l = next
+	}
+	return l
 }
 
 // key returns the part of every backend's random number that comes from the hash h and the salt.
@@ -94,27 +160,24 @@ const clearLead = 1 << 42
 
 // rendezvous returns the backend for hash h. skip, if it is not nil, excludes backends, as a retry does. The result
 // is -1 if it excludes all. Scores are exponentially distributed, so a backend has the lowest score/weight with a
-// probability proportional to its weight. The quotients are compared by cross-multiplying.
+// probability proportional to its weight.
 //
 // After each backend, skipLosers drops those that cannot beat the best so far. So only about ln n of n
 // backends need the logarithm, and a call of skip.
 func (p *Picker) rendezvous(h uint64, skip func(i int) bool) int {
-	h = p.key(h) // from here on, h is the key
-	best := -1
-	bestScore, bestWeight := uint64(1), uint64(0) // an infinite quotient
+	h = p.key(h)             // from here on, h is the key
+	best := leader{-1, 1, 0} // an infinite quotient
 	for rest := p.targets; len(rest) > 0; {
 		c := &rest[0]
 		rest = rest[1:]
 		if skip == nil || !skip(c.index) {
-			if score := negLog2(endMix(h ^ c.halfMixedID)); score*bestWeight < bestScore*c.weight {
-				best, bestScore, bestWeight = c.index, score, c.weight
-			}
+			best = best.against(c, h)
 		}
 		if len(rest) > fewTargets {
-			rest = skipLosers(rest, h, bestScore, bestWeight)
+			rest = skipLosers(rest, h, best.score, best.weight)
 		}
 	}
-	return best
+	return best.index
 }
 
 // fewTargets is the number of remaining backends up to which skipLosers costs more than it saves.
@@ -123,6 +186,8 @@ const fewTargets = 2
 // skipLosers drops the first targets as long as even the lower bound of their scores does not beat
 // bestScore/bestWeight. h is the result of Picker.key. The loop is a function of its own, without calls,
 // so that it keeps every value in a register.
+//
+//go:noinline
 func skipLosers(targets []target, h, bestScore, bestWeight uint64) []target {
 	for i := range targets {
 		if c := &targets[i]; leastNegLog2(endMixHigh(h^c.halfMixedID))*bestWeight < bestScore*c.weight {

@@ -98,6 +98,17 @@ func TestTheBoundNeverExceedsTheScore(t *testing.T) {
 	}
 }
 
+// A target that likelyWinner leaves out must not be able to win, whatever the other bits of its number are.
+func TestAnUnlikelyTargetHasAHigherScore(t *testing.T) {
+	for _, w := range weighings[1:] {
+		for _, n := range []int{16, 256, 20_000} {
+			if !split.LeavesOutOnlyHigherScores(podPicker(t, n, w.weight, 0)) {
+				t.Errorf("%d %s weights", n, w.name)
+			}
+		}
+	}
+}
+
 // The numbers that PickHash compares are exact only in their first 31 bits, so half the lead has to do.
 func TestAClearLeadHasTheLowerScore(t *testing.T) {
 	const lead = split.ClearLead / 2
@@ -124,7 +135,19 @@ func TestCloseCallsAgainstReference(t *testing.T) {
 	}
 }
 
-// BenchmarkRendezvous compares sticky picks with the reference.
+// unweighted is a rendezvous hash without weights, with the same scrambler.
+func unweighted(ids []uint64, h uint64) (best int) {
+	var highest uint64
+	for i, id := range ids {
+		x := (h ^ id) * 0xbf58476d1ce4e5b9
+		if x = (x ^ x>>27) * 0x94d049bb133111eb; x > highest {
+			best, highest = i, x
+		}
+	}
+	return best
+}
+
+// BenchmarkRendezvous compares sticky picks with the reference, and with a hash that has no weights.
 func BenchmarkRendezvous(b *testing.B) {
 	picking := func(pick func(h uint64)) cost.Setup {
 		h := uint64(0)
@@ -136,7 +159,10 @@ func BenchmarkRendezvous(b *testing.B) {
 	for _, w := range weighings[:2] {
 		for _, n := range []int{3, 16, 256, 2000} {
 			p := podPicker(b, n, w.weight, 0)
-			tried := func(i int) bool { return i == 1 }
+			tried, ids := func(i int) bool { return i == 1 }, hashes(n)
+			cost.Ratio(b, fmt.Sprintf("unweighted/%s/%d", w.name, n),
+				picking(func(h uint64) { sink.Store(int64(unweighted(ids, h*0x9e3779b97f4a7c15))) }),
+				picking(func(h uint64) { sink.Store(int64(index(p.PickHash(h)))) }))
 			cost.Ratio(b, fmt.Sprintf("PickHash/%s/%d", w.name, n),
 				picking(func(h uint64) { split.PlainRendezvous(p, h, nil) }), picking(func(h uint64) { p.PickHash(h) }))
 			cost.Ratio(b, fmt.Sprintf("PickExcept/%s/%d", w.name, n),
