@@ -309,6 +309,7 @@ func (c *compiler) build(l *List) {
 		}
 	}
 	l.headers = slices.Clone(sortedSet(l.headers))
+	l.hosts.complete()
 	for _, g := range l.hosts.groups {
 		i, err := g.paths.compile(repeats, c.pricer.Cache)
 		c.index = g.rules[i]

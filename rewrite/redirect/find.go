@@ -58,7 +58,7 @@ func (l *List) FindRequest(u rewrite.URL, r Request) (Answer, error) {
 	if !l.mayMatch(&u) {
 		return noAnswer, nil
 	}
-	s := newSearch(l, u, r)
+	s := newSearch(l, &u, r)
 	s.findFrom(0)
 	answer, err := s.answer()
 	s.release()

@@ -60,7 +60,7 @@ func (l *List) findVarying(u rewrite.URL, r Request) (_ Answer, vary []string, _
 	if !l.mayMatch(&u) {
 		return noAnswer, nil, nil
 	}
-	s := newSearch(l, u, r)
+	s := newSearch(l, &u, r)
 	s.findFrom(0)
 	answer, err := s.answer()
 	vary = s.deciding()

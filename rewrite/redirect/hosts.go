@@ -57,7 +57,7 @@ type group struct {
 type hostIndex struct {
 	groups  []*group
 	anyHost []*group
-	fixed   map[string][]*group // by the name
+	fixed   map[string][]*group // by the name; see complete
 	shapes  [][]*shape          // by the number of dots
 	open    []*shape            // those that end in {name...}
 }
@@ -134,13 +134,33 @@ func (x *hostIndex) visitNamed(scheme, name string, f func(*group)) {
 	if name == "" || len(x.groups) == len(x.anyHost) {
 		return
 	}
-	visitForScheme(x.fixed[name], scheme, f)
-	dots := strings.Count(name, ".")
-	if dots >= len(x.shapes) || name[0] == '[' { // an IPv6 address has no labels
+	if groups, ok := x.fixed[name]; ok {
+		visitForScheme(groups, scheme, f)
 		return
 	}
-	for _, s := range x.shapes[dots] {
+	for _, s := range x.shapesFor(name) {
 		visitForScheme(s.find(name), scheme, f)
+	}
+}
+
+// shapesFor returns the shapes with as many labels as name, which is not empty.
+func (x *hostIndex) shapesFor(name string) []*shape {
+	dots := strings.Count(name, ".")
+	if dots >= len(x.shapes) || name[0] == '[' { // an IPv6 address has no labels
+		return nil
+	}
+	return x.shapes[dots]
+}
+
+// complete is called after the last groupOf. It gives each fixed name the groups of the shapes that fit it too, so
+// that a request for it takes a single lookup.
+func (x *hostIndex) complete() {
+	for name := range x.fixed {
+		if name != "" {
+			for _, s := range x.shapesFor(name) {
+				x.fixed[name] = append(x.fixed[name], s.find(name)...)
+			}
+		}
 	}
 }
 

@@ -43,7 +43,7 @@ func (r *rule) keepsTestedQuery(exprs *regex.Cache) bool {
 // leadsToItself reports whether the target of r has the origin and the path of a request for one of its
 // paths. That is false for an absolute target unless r has both a Scheme and a Host.
 func (l *List) leadsToItself(r *rule, path regex.Literal) bool {
-	s := newSearch(l, rewrite.URL{Scheme: r.Scheme, Host: r.sampleHost(), Path: path.Path}, nil)
+	s := newSearch(l, &rewrite.URL{Scheme: r.Scheme, Host: r.sampleHost(), Path: path.Path}, nil)
 	defer s.release()
 	s.match.path = append([]int{0, len(path.Path)}, path.Captures...)
 	t := *r.target

@@ -55,7 +55,7 @@ func (l *List) fixedLocation(t *target) string {
 	if t.scheme == "" || slices.ContainsFunc(slices.Concat(t.host, t.path, t.query, t.fragment), isPlaceholder) {
 		return ""
 	}
-	s := newSearch(l, rewrite.URL{}, nil)
+	s := newSearch(l, &rewrite.URL{}, nil)
 	defer s.release()
 	location, _ := s.location(t) // a request gets the error
 	return location

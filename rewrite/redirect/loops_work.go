@@ -40,7 +40,7 @@ func (w *walker) find(u rewrite.URL) (_ Answer, vary []string) {
 	if !w.list.mayMatch(&u) {
 		return noAnswer, nil
 	}
-	s := newSearch(w.list, u, w.client)
+	s := newSearch(w.list, &u, w.client)
 	defer s.release()
 	s.text = s.text[:0] // what an earlier search has written is not to be paid for
 	s.findFrom(0)

@@ -63,9 +63,10 @@ type match struct {
 
 var searches = sync.Pool{New: func() any { return new(search) }}
 
-func newSearch(l *List, u rewrite.URL, r Request) *search {
+func newSearch(l *List, u *rewrite.URL, r Request) *search {
 	s := searches.Get().(*search)
-	s.list, s.request, s.headers.request = l, u, r
+	s.request = *u
+	s.list, s.headers.request = l, r
 	s.name = canonicalName(u.Host, &s.scratch)
 	s.isNormal = strings.IndexByte(u.Path, '%') < 0 || escape.IsNormal(u.Path)
 	s.budget, s.passedOver = l.limits.Budget, 0
@@ -75,7 +76,8 @@ func newSearch(l *List, u rewrite.URL, r Request) *search {
 // release returns s to the pool without its list and request, unless it has grown large.
 func (s *search) release() {
 	const maxKept = 64 << 10
-	s.list, s.request, s.name = nil, rewrite.URL{}, ""
+	s.request = rewrite.URL{}
+	s.list, s.name = nil, ""
 	s.scratch.Reuse()
 	s.headers.reset()
 	if cap(s.text) <= maxKept {
