@@ -91,7 +91,7 @@ var sessionID = regexp.MustCompile(`(?i)((?:;|%3B)jsessionid(?:=|%3D))[^/;]*`)
 
 func path(key string, u *url.URL) slog.Attr {
 	escaped := httpcopy.EscapedPath(u, "")
-	if strings.ContainsAny(escaped, ";%") {
+	if strings.Contains(escaped, ";") || strings.Contains(escaped, "%3") {
 		escaped = sessionID.ReplaceAllString(escaped[:min(len(escaped), maxValueLength)], "$1")
 	}
 	return text(key, escaped)

@@ -152,8 +152,10 @@ func cutName(path string) (name, rest string) {
 // mayBeReached reports whether a request for a decoded path may reach a guarded one. reachesBelow says that it
 // also acts on all that is below its path.
 func (prefixes guardedPrefixes) mayBeReached(path string, reachesBelow bool) bool {
+	// Most paths have no such segment, which is quicker to tell once than for each prefix.
+	hasOddSegment := mayBeDroppedOrDivided(path) || strings.Contains(path, "//") || strings.Contains(path, "./")
 	for _, p := range prefixes {
-		if p.mayCover(path) || reachesBelow && p.mayLieBelow(path) {
+		if beginsWithName(path, p.whole) || hasOddSegment && p.mayBeDisguisedIn(path) || reachesBelow && p.mayLieBelow(path) {
 			return true
 		}
 	}
@@ -193,12 +195,9 @@ func plainName(segment string) string {
 	return strings.TrimLeft(strings.TrimRight(name, ". "), " ")
 }
 
-// mayCover reports whether some server might read a decoded path as p, or as below it. It predicts no server,
-// but relies on what all have in common: with no ".." to follow, a plain segment stays what and where it is.
-func (p guardedPrefix) mayCover(path string) bool {
-	if beginsWithName(path, p.whole) {
-		return true
-	}
+// mayBeDisguisedIn reports whether some server might find p in a decoded path that does not begin with it. It predicts no
+// server, but relies on what all have in common: with no ".." to follow, a plain segment stays what and where it is.
+func (p guardedPrefix) mayBeDisguisedIn(path string) bool {
 	rest := fromFirstOtherSegment(path, p.whole)
 	segment, _, _ := strings.Cut(rest, "/")
 	return mayBeDroppedOrDivided(segment) && p.mayEndIn(rest)
@@ -261,7 +260,12 @@ func continuesName(c byte) bool {
 func cutFolded(text, prefix string) (rest string, ok bool) {
 	for i := range len(prefix) {
 		c, width := utf8.DecodeRuneInString(text)
-		if unicode.ToLower(unicode.ToUpper(c)) != rune(prefix[i]) {
+		if c < utf8.RuneSelf {
+			c = rune(escape.LowerCase[c])
+		} else {
+			c = unicode.ToLower(unicode.ToUpper(c))
+		}
+		if c != rune(prefix[i]) {
 			return "", false
 		}
 		text = text[width:]
