@@ -37,10 +37,9 @@ func hasPathHeader(header http.Header) bool {
 // removes. isTrusted says that the request comes from a load balancer, and peer is its address or "".
 func removeClientClaims(header http.Header, isTrusted bool, peer string) {
 	for name, values := range header {
-		isUsual := !strings.ContainsFunc(name, isUnusualInName)
 		isOfBalancer := isAliasOfAny(name, balancerHeaders)
 		switch {
-		case isPathHeader(name), !isUsual && (isOfBalancer || beginsLikeForwarded(name)):
+		case isPathHeader(name), (isOfBalancer || beginsLikeForwarded(name)) && strings.ContainsFunc(name, isUnusualInName):
 			delete(header, name)
 		case !isOfBalancer, isTrusted:
 		case strings.EqualFold(name, realIP) && peer != "": // a middleware may have set it, and the backend needs it then
