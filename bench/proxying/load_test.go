@@ -50,6 +50,15 @@ var wholeProxies = []struct {
 		proxy.Transport, proxy.BufferPool = rewritehttp.NewProxyTransport(), rewritehttp.NewProxy(target).BufferPool
 		return http.StripPrefix("/app", proxy)
 	}},
+	{"standard-forwarding", func(target *url.URL) http.Handler {
+		prepare := func(pr *httputil.ProxyRequest) {
+			pr.SetURL(target)
+			pr.SetXForwarded()
+		}
+		return http.StripPrefix("/app", &httputil.ReverseProxy{
+			Rewrite: prepare, Transport: rewritehttp.NewProxyTransport(), BufferPool: rewritehttp.NewProxy(target).BufferPool,
+		})
+	}},
 }
 
 func TestMain(m *testing.M) {

@@ -112,11 +112,23 @@ var keys = func() []string {
 	return list
 }()
 
-func BenchmarkSticky(b *testing.B) {
+func BenchmarkSticky(b *testing.B) { benchPicks(b, pods) }
+
+func BenchmarkStickyWeights(b *testing.B) {
+	benchPicks(b, func(n int) []split.Backend {
+		backends := pods(n)
+		for i := range backends {
+			backends[i].Weight = uint32(1 + i*61%100)
+		}
+		return backends
+	})
+}
+
+func benchPicks(b *testing.B, backendsOf func(n int) []split.Backend) {
 	for _, n := range sizes {
 		for _, p := range peers {
 			measure.Run(b, measure.Name("backends", strconv.Itoa(n), "by", p.name), func(tb testing.TB) measure.Loop {
-				pick := p.new(tb, pods(n))
+				pick := p.new(tb, backendsOf(n))
 				return func(times int) {
 					for i := range times {
 						measure.Sink += len(pick(keys[i%len(keys)]))
