@@ -422,19 +422,25 @@ func TestLiveNginxPageSplitClients(t *testing.T) {
 func TestLiveNginxPageAuthRequest(t *testing.T) {
 	var served atomic.Int32
 	backend := backendOf(t, func(http.ResponseWriter, *http.Request) { served.Add(1) })
-	statusOf := map[string]int{"ann": 204, "bob": 403, "crash": 500}
+	statusOf := map[string]int{"ann": 204, "bob": 403, "crash": 500, "stranger": 302}
 	service := backendOf(t, func(w http.ResponseWriter, r *http.Request) {
-		w.WriteHeader(cmp.Or(statusOf[r.Header.Get("Cookie")], 401))
+		if r.URL.Path != "/form" {
+			w.Header().Set("Location", "/form")
+			w.WriteHeader(cmp.Or(statusOf[r.Header.Get("Cookie")], 401))
+		}
 	})
+	client := &http.Client{Timeout: 5 * time.Second, CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
 	check := func(next http.Handler) http.Handler {
 		return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-			answer, _, err := (&server{addr: service}).tryGet("sso", "/", fields{"Cookie": r.Header.Get("Cookie")})
-			switch {
-			case err != nil:
+			answer, err := client.Do(&http.Request{URL: &url.URL{Scheme: "http", Host: service}, Header: http.Header{"Cookie": r.Header["Cookie"]}})
+			if err != nil {
 				w.WriteHeader(http.StatusInternalServerError)
-			case answer.StatusCode/100 == 2:
+				return
+			}
+			answer.Body.Close()
+			if answer.StatusCode/100 == 2 {
 				next.ServeHTTP(w, r)
-			default:
+			} else {
 				w.WriteHeader(answer.StatusCode)
 			}
 		})
@@ -448,6 +454,7 @@ func TestLiveNginxPageAuthRequest(t *testing.T) {
 			res, _ := s.get("shop.example", "/admin", fields{"Cookie": user})
 			assert.Equal(t, want, res.StatusCode, "%s, %s", name, user)
 		}
+		s.get("shop.example", "/admin", fields{"Cookie": "stranger"}) // whom the service sends to a form that answers 200
 		assert.EqualValues(t, 1, served.Swap(0), name)
 	}
 }

@@ -21,6 +21,7 @@ func Example_apply() {
 	if err != nil {
 		log.Fatal(err)
 	}
+	// Path is escaped, so never copy it from or to the decoded r.URL.Path.
 	u := rewrite.URL{Scheme: "https", Host: "shop.example", Path: "/api/a%2Fb", RawQuery: "page=2"}
 	err = new(rewrite.Input).Clean(&u, nil) // for each request; it refuses /api/../admin
 	if err == nil {
