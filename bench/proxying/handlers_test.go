@@ -38,11 +38,12 @@ type contender struct {
 	handler http.Handler
 }
 
-func (j job) request() *http.Request {
+func (j job) request(user int) *http.Request {
 	r := httptest.NewRequest("GET", j.target, nil)
 	for _, name := range clients[len(clients)-1].headers {
 		r.Header.Set(name, "text")
 	}
+	r.Header.Set("Cookie", fmt.Sprint("visitor=", user))
 	return r
 }
 
@@ -50,10 +51,13 @@ func benchJobs(b *testing.B, jobs []job) {
 	for _, j := range jobs {
 		for _, c := range j.handlers {
 			measure.Run(b, measure.Name(slices.Concat(j.row, []string{"by", c.name})...), func(testing.TB) measure.Loop {
-				w, r := discarder{http.Header{}}, j.request()
+				w, requests := discarder{http.Header{}}, make([]*http.Request, 256)
+				for user := range requests {
+					requests[user] = j.request(user)
+				}
 				return func(n int) {
-					for range n {
-						c.handler.ServeHTTP(w, r)
+					for i := range n {
+						c.handler.ServeHTTP(w, requests[i%len(requests)])
 						clear(w.header)
 					}
 				}
@@ -72,7 +76,7 @@ func TestTheHandlersOfAJobAnswerAlike(t *testing.T) {
 		var first string
 		for i, c := range j.handlers {
 			w := httptest.NewRecorder()
-			c.handler.ServeHTTP(w, j.request())
+			c.handler.ServeHTTP(w, j.request(0))
 			got := fmt.Sprint(w.Code, w.Body, w.Header()["Location"], w.Header()["Set-Cookie"], w.Header()["Checked"])
 			if i == 0 {
 				first = got
@@ -98,10 +102,11 @@ func guardJobs() (jobs []job) {
 		})
 	}
 	for _, n := range []int{1, 50} {
-		guarded, open := []string{"/admin"}, []string{"/shop/"}
+		var guarded, open []string
 		for i := range n - 1 {
 			guarded, open = append(guarded, fmt.Sprint("/team-", i, "/settings")), append(open, fmt.Sprint("/pages-", i, "/"))
 		}
+		guarded, open = append(guarded, "/admin"), append(open, "/shop/") // last, so that every loop reads all
 		checked := check(okApp)
 		byHand := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			if slices.ContainsFunc(guarded, func(prefix string) bool { return strings.HasPrefix(r.URL.Path, prefix) }) {
