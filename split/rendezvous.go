@@ -63,7 +63,8 @@ func (p *Picker) PickHash(h uint64) (int, error) {
 }
 
 // setLikelyScore finds a score/weight that the winner stays below for 31 of 32 hashes: the lowest quotient times
-// the total weight is distributed like a single score.
+// the total weight is distributed like a single score, which exceeds 5 with the probability 2^-5. That 5 is also
+// how many targets have a leastNegLog2 that is low enough, on average.
 func (p *Picker) setLikelyScore() {
 	var total uint64
 	for _, c := range p.targets {
@@ -71,12 +72,11 @@ func (p *Picker) setLikelyScore() {
 	}
 	p.likelyScore = 5 << logBits / max(total, 1)
 	for i, c := range p.targets {
-		// This solves leastNegLog2(u) > likelyScore*weight for u.
-		p.targets[i].likelyFrom = ^min(p.likelyScore*c.weight>>(logBits-31), 1<<31-1) << 33
+		p.targets[i].likelyFrom = lowestWithin(p.likelyScore * c.weight)
 	}
 }
 
-// maxLikely is room for the targets that may stay below the likely score, of which there are five on average.
+// maxLikely is room for the targets that may stay below the likely score.
 const maxLikely = 16
 
 // likelyWinner is a faster rendezvous for unequal weights. It computes only the scores of those few targets, which
@@ -241,5 +241,11 @@ func negLog2(u uint64) uint64 {
 // negLog2(u). The true logarithm is at least 1.44 times as large, which leaves room for the
 // error of the table. It reads only the first 31 bits of u.
 func leastNegLog2(u uint64) uint64 { return ^u >> 33 << (logBits - 31) }
+
+// lowestWithin undoes leastNegLog2: it returns the lowest u for which that is at most score.
+func lowestWithin(score uint64) uint64 {
+	firstBits := min(score>>(logBits-31), 1<<31-1)
+	return ^firstBits << 33
+}
 
 const ln2 = 47632711549 // the natural logarithm of 2, with logBits fractional bits

@@ -98,7 +98,7 @@ func (rec *Record) MarkOf(key Key) Mark {
 			table.mu.Lock()
 			defer table.mu.Unlock()
 			mark, ok := table.marks[key]
-			if !ok && (key.header != "Link" || strings.Contains(key.url, "//")) { // a bare path may be another link of the list
+			if !ok {
 				mark, ok = table.marks[key.PathAlone()]
 			}
 			if ok {

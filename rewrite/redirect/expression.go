@@ -148,10 +148,7 @@ func (s *expressionSet) try(path string, n int, budget *automata.Budget, run fun
 // tryQuickly is try for a path whose beginning leaves at most two candidates. It reports false if
 // there are more, or if one might exceed the budget, which a thorough pass may still rule out.
 func (s *expressionSet) tryQuickly(path string, n int, budget *automata.Budget, run func(index int, v automata.Verdict) bool) bool {
-	a, b, areKnown := 0, -1, true
-	if len(s.list) > 1 { // many hosts have a single rule
-		a, b, areKnown = s.filter.Quick(path)
-	}
+	a, b, areKnown := s.filter.Quick(path)
 	if !areKnown {
 		return false
 	}

@@ -57,9 +57,11 @@ type group struct {
 type hostIndex struct {
 	groups  []*group
 	anyHost []*group
-	fixed   map[string][]*group // by the name; see complete
+	fixed   map[string][]*group // by the name
 	shapes  [][]*shape          // by the number of dots
 	open    []*shape            // those that end in {name...}
+
+	isComplete bool // see complete
 }
 
 // groupOf returns the group for the conditions of a rule, which it adds if it is new.
@@ -134,8 +136,9 @@ func (x *hostIndex) visitNamed(scheme, name string, f func(*group)) {
 	if name == "" || len(x.groups) == len(x.anyHost) {
 		return
 	}
-	if groups, ok := x.fixed[name]; ok {
-		visitForScheme(groups, scheme, f)
+	groups, isFixed := x.fixed[name]
+	visitForScheme(groups, scheme, f)
+	if isFixed && x.isComplete {
 		return
 	}
 	for _, s := range x.shapesFor(name) {
@@ -153,10 +156,11 @@ func (x *hostIndex) shapesFor(name string) []*shape {
 }
 
 // complete is called after the last groupOf. It gives each fixed name the groups of the shapes that fit it too, so
-// that a request for it takes a single lookup.
+// that a request for it takes a single lookup. With many shapes, that would take too much memory.
 func (x *hostIndex) complete() {
+	x.isComplete = !slices.ContainsFunc(x.shapes, func(list []*shape) bool { return len(list) > 4 })
 	for name := range x.fixed {
-		if name != "" {
+		if name != "" && x.isComplete {
 			for _, s := range x.shapesFor(name) {
 				x.fixed[name] = append(x.fixed[name], s.find(name)...)
 			}

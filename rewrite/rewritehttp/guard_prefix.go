@@ -152,10 +152,9 @@ func cutName(path string) (name, rest string) {
 // mayBeReached reports whether a request for a decoded path may reach a guarded one. reachesBelow says that it
 // also acts on all that is below its path.
 func (prefixes guardedPrefixes) mayBeReached(path string, reachesBelow bool) bool {
-	// Most paths have no such segment, which is quicker to tell once than for each prefix.
-	hasOddSegment := mayBeDroppedOrDivided(path) || strings.Contains(path, "//") || strings.Contains(path, "./")
+	mayBeDisguised := hasOddSegment(path) // which is quicker to tell once than for each prefix
 	for _, p := range prefixes {
-		if beginsWithName(path, p.whole) || hasOddSegment && p.mayBeDisguisedIn(path) || reachesBelow && p.mayLieBelow(path) {
+		if beginsWithName(path, p.whole) || mayBeDisguised && p.mayBeDisguisedIn(path) || reachesBelow && p.mayLieBelow(path) {
 			return true
 		}
 	}
@@ -220,6 +219,16 @@ func mayBeDroppedOrDivided(segment string) bool {
 		mayBeDecoded     = strings.Contains(segment, "%")  // again, as behind a second proxy
 	)
 	return mayBeMerged || mayLoseDots || mayBeTrimmed || mayHaveParameter || mayHaveSeparator || mayBeDecoded
+}
+
+// hasOddSegment reports whether mayBeDroppedOrDivided holds for a segment of path, other than an empty last one.
+func hasOddSegment(path string) bool {
+	for segment := range strings.SplitSeq(strings.TrimSuffix(strings.TrimPrefix(path, "/"), "/"), "/") {
+		if mayBeDroppedOrDivided(segment) {
+			return true
+		}
+	}
+	return false
 }
 
 // fromFirstOtherSegment returns path from the first segment on in which it differs from prefix.

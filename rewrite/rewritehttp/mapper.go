@@ -233,6 +233,9 @@ func (m *mapper) leadsBack(url string) bool {
 func (m mapper) mapEach(h mappedHeader, value string) (string, []markedValue) {
 	to := inrewrite.EditURLs(h.name, value, func(url string) string {
 		if h.isPassive && !m.isFromUpstream(h.name, url) {
+			if !strings.Contains(url, "//") { // a mark of its own keeps it from taking that of another link's path
+				m.note(httpcopy.KeyOf(h.name, url), m.markOf(h.name, url))
+			}
 			return url
 		}
 		return m.mapURL(h.name, url)

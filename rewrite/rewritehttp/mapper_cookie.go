@@ -30,7 +30,7 @@ func isDeletion(value string) bool {
 	// Browsers also accept dates that package http does not, such as "Thursday, 01-Jan-70 00:00:01 GMT".
 	_, date, _ := strings.Cut(strings.ReplaceAll(c.RawExpires, "-", " "), " ")
 	for _, layout := range []string{"2 Jan 2006 15:04:05 MST", "2 Jan 06 15:04:05 MST"} {
-		if t, err := time.Parse(layout, date); err == nil {
+		if t, err := time.Parse(layout, date); err == nil && !strings.Contains(date, " 69 ") { // which is 2069 to a browser
 			c.Expires = t
 		}
 	}

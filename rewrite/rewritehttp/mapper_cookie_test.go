@@ -28,6 +28,7 @@ func TestTheDeletionOfAStaleCookieSparesTheNewOne(t *testing.T) {
 		"Expires":            {[]string{set, `id="é"; path=/` + past}, 1},
 		"a short year":       {[]string{set, "id=; Path=/; Expires=Thursday, 01-Jan-70 00:00:01 GMT"}, 1},
 		"a short day":        {[]string{set, "id=; Path=/; Expires=Thu, 1 Jan 1970 00:00:00 GMT"}, 1},
+		"the year 2069":      {[]string{set, "id=2; Path=/; Expires=Tue, 31-Dec-69 23:59:59 GMT"}, 2},
 		"twice":              {[]string{set, "other=1", "id=; Max-Age=0; Path=/", "id=; Max-Age=-1; Path=/"}, 2},
 		"a Domain":           {[]string{set + "; Domain=.Shop.example", "id=; Max-Age=0; Path=/; Domain=shop.example"}, 1},
 		"the same Path":      {[]string{set, "id=; Max-Age=0; Path=/flow"}, 2},

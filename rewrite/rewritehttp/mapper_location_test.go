@@ -77,3 +77,13 @@ func TestAnOriginThatAMiddlewareAddsIsStillMapped(t *testing.T) {
 	h := rewritehttp.Handler(nil, nil, rewritehttp.Handler(rules(rewrite.SetHost("inner.test")), nil, proxy))
 	assert.Equal(t, "http://shop.example/p/8", responseHeader(h, read(t, "GET /p/7")).Get("Location"))
 }
+
+func TestALinkThatHasLostItsOriginKeepsOnePrefix(t *testing.T) {
+	proxy := proxyThrough("http://web", http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.Header().Set("Link", "<http://web/a>; rel=x") }))
+	proxy.ModifyResponse = func(res *http.Response) error {
+		err := rewritehttp.ModifyResponse(nil)(res)
+		res.Header.Set("Link", strings.Replace(res.Header.Get("Link"), "http://shop.example", "", 1))
+		return err
+	}
+	assert.Equal(t, "</shop/a>; rel=x", responseHeader(rewritehttp.Mount("/shop", proxy, "Link"), read(t, "GET /shop/cart")).Get("Link"))
+}

@@ -35,5 +35,8 @@ func (l *List) has(value string) bool {
 	return l.values[strings.ToLower(value)] || slices.ContainsFunc(l.patterns, func(re *regexp.Regexp) bool { return re.MatchString(value) })
 }
 
-// A CallKey is the context key under which the gateway gives its policies a value with the method ReceivedValues.
+// A CallKey is the context key under which the gateway gives its policies a Call.
 type CallKey struct{}
+
+// A Call lets a block see a forwarding header that the backend does not get.
+type Call interface{ ReceivedValues(header string) []string }

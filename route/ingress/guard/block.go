@@ -14,7 +14,7 @@ func blockHeader(spec *policy.HeaderBlock) middleware {
 	return func(_ *site.Route, next http.Handler) http.Handler {
 		return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			var received []string
-			if call, ok := r.Context().Value(blocklist.CallKey{}).(interface{ ReceivedValues(string) []string }); ok {
+			if call, ok := r.Context().Value(blocklist.CallKey{}).(blocklist.Call); ok {
 				received = call.ReceivedValues(spec.Header)
 			}
 			if list.Blocks(r.Header.Values(spec.Header)) || len(received) > 0 && list.Blocks(received) {

@@ -34,7 +34,8 @@ type call struct {
 
 type callKey = blocklist.CallKey
 
-// ReceivedValues lets a HeaderBlock see a forwarding header that the backend does not get.
+var _ blocklist.Call = (*call)(nil)
+
 func (c *call) ReceivedValues(header string) []string { return c.header.Values(header) }
 
 // ClientOf returns the client of a request within Options.Middleware. For any
