@@ -126,9 +126,9 @@
 //
 // A table takes two bytes for each pick of the cycle, so at most 128 KiB. Building it is most of the
 // cost of New, and of a With that changes the proportions. For 100 unequal weights up to 1,000, whose
-// cycle has about 50,000 picks, that takes about 5 ms. Weights with a small sum or a large common
+// cycle has about 50,000 picks, that takes about 8 ms. Weights with a small sum or a large common
 // divisor keep the table short. A cycle above 65,536 has no table to build, but Pick then takes about
-// 110 ns among 1,000 backends, instead of 5 ns. BenchmarkNew and BenchmarkPick gave these times on an
+// 150 ns among 1,000 backends, instead of 10 ns. BenchmarkNew and BenchmarkPick gave these times on an
 // AMD EPYC.
 //
 // [health that is checked for each request]: https://github.com/readdress/readdress/blob/main/docs/health.md#check-health-for-each-request
