@@ -121,7 +121,9 @@ func (a aborted) Unwrap() []error { return []error{a.error, http.ErrAbortHandler
 func (rec *Record) addOutcome(r *http.Request, w *writer, failure any) {
 	// The server cancels the context after its own WriteTimeout too, but does not if sendfile finds the client gone.
 	call, _ := errors.AsType[*os.SyscallError](w.err)
-	hasLeft := (r.Context().Err() == context.Canceled || call != nil && call.Syscall == "sendfile" && httpcopy.IsHangUp(call)) && !httpcopy.IsTimeout(w.err)
+	isCanceled := r.Context().Err() == context.Canceled
+	isFoundGone := call != nil && call.Syscall == "sendfile" && httpcopy.IsHangUp(call)
+	hasLeft := (isCanceled || isFoundGone) && !httpcopy.IsTimeout(w.err)
 	rec.Status = cmp.Or(w.status, http.StatusOK)
 	if w.status == 0 && hasLeft {
 		rec.Status = httpcopy.StatusClientLeft

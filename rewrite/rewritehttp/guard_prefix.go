@@ -154,7 +154,8 @@ func cutName(path string) (name, rest string) {
 func (prefixes guardedPrefixes) mayBeReached(path string, reachesBelow bool) bool {
 	mayBeDisguised := hasOddSegment(path) // which is quicker to tell once than for each prefix
 	for _, p := range prefixes {
-		if beginsWithName(path, p.whole) || mayBeDisguised && p.mayBeDisguisedIn(path) || reachesBelow && p.mayLieBelow(path) {
+		mayBeInside := beginsWithName(path, p.whole) || mayBeDisguised && p.mayBeDisguisedIn(path)
+		if mayBeInside || reachesBelow && p.mayLieBelow(path) {
 			return true
 		}
 	}

@@ -133,7 +133,12 @@ func (m *mapper) mapCookie(value string) (_ string, isOfBackend bool) {
 		to, outcome = inrewrite.MapCookie(second.Without(rewrite.MapCookieDomain), to)
 	}
 	isOfBackend = mark.IsOfBackend || m.exchange.HidesUpstream
-	m.note(httpcopy.KeyOf(header, to), httpcopy.Mark{Path: m.levelAfter(mark.Path, outcome, keepsPath), Origin: min(mark.Origin, m.goal), IsOfBackend: isOfBackend})
+	mapped := httpcopy.Mark{
+		Path:        m.levelAfter(mark.Path, outcome, keepsPath),
+		Origin:      min(mark.Origin, m.goal),
+		IsOfBackend: isOfBackend,
+	}
+	m.note(httpcopy.KeyOf(header, to), mapped)
 	return to, isOfBackend
 }
 

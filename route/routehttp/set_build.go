@@ -125,7 +125,8 @@ func beatenExpressions(entries []entry, endpoints []endpoint, table *route.Table
 	}
 	for _, s := range table.Shadows() {
 		winner, loser := &endpoints[s.By], &endpoints[s.Route]
-		isBeatenByType := loser.pattern.Type == route.Regex && !isExpression(winner.pattern.Type) && loser.pattern.Priority == winner.pattern.Priority
+		isTriedLater := loser.pattern.Type == route.Regex && !isExpression(winner.pattern.Type)
+		isBeatenByType := isTriedLater && loser.pattern.Priority == winner.pattern.Priority
 		if isBeatenByType && entries[s.Route].kind != headCopy {
 			err := fmt.Errorf("%.128q is never chosen, because a Regex is tried after route %d, %.128q, which matches all its requests: "+
 				"give it a higher Priority, or remove it", loser.text, entries[s.By].index, winner.text)

@@ -65,7 +65,9 @@ func isPadded(p string) bool {
 	for i := 0; i < len(p); {
 		c, width := escape.OctetAt(p, i)
 		isControl := c == 0 || c == '\t' || c == '\n' || c == '\r'
-		if isControl || c == ' ' && endsName(last) || (last == ' ' || last == '.') && endsName(c) {
+		padsStart := c == ' ' && endsName(last)
+		padsEnd := (last == ' ' || last == '.') && endsName(c)
+		if isControl || padsStart || padsEnd {
 			return true
 		}
 		last, i = c, i+width
