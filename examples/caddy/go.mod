@@ -4,7 +4,7 @@ go 1.27.0
 
 require (
 	github.com/caddyserver/caddy/v2 v2.11.9
-	github.com/readdress/readdress v0.0.0-20270108182359-4974c3029f30
+	github.com/readdress/readdress v0.0.0-20270108190152-0b8801db77ae
 	github.com/stretchr/testify v1.12.1
 )
 
