@@ -18,12 +18,10 @@ func (s *search) location(t *target) (string, error) {
 	if t.fixed != "" && t.name != s.name && (t.dropsQuery || s.request.RawQuery == "") {
 		return t.fixed, nil
 	}
-	text := s.text[:0]
-	if t.scheme != "" {
-		text = append(append(text, t.scheme...), "://"...)
+	text := append(s.text[:0], t.opening...)
+	if t.choosesHost() {
+		text = s.appendParts(text, t.host, &s.match, nil)
 	}
-	hostStart := len(text)
-	text = s.appendParts(text, t.host, &s.match, nil)
 	pathStart := len(text)
 	text = s.appendPath(text, t)
 	queryStart := len(text)
@@ -37,7 +35,7 @@ func (s *search) location(t *target) (string, error) {
 	}
 
 	view := s.scratch.String(text) // only a Location that is sent may allocate
-	host, path, query := view[hostStart:pathStart], view[pathStart:queryStart], strings.TrimPrefix(view[queryStart:ownEnd], "?")
+	host, path, query := view[t.hostStart:pathStart], view[pathStart:queryStart], strings.TrimPrefix(view[queryStart:ownEnd], "?")
 	err := s.check(t, host, path)
 	switch {
 	case err != nil, s.isOwnOrigin(t, host) && s.isOwnTarget(t, path, query):
@@ -134,7 +132,7 @@ func (s *search) keepsEscapes(r *rule) bool {
 	ofPath := func(p placeholder.Part) (group int, ok bool) {
 		return max(p.Group, 0), p.Group != 0 && p.Group < firstLabel // the whole match is negative
 	}
-	if !r.path.mayCut && !r.target.joinCaptures(s.request.Path, s.match.path, ofPath) {
+	if s.hasEscapes && !r.path.mayCut && !r.target.joinCaptures(s.request.Path, s.match.path, ofPath) {
 		return false
 	}
 	if !r.hasQuery() || slices.ContainsFunc(r.conditions.query, func(e *expression) bool { return e.mayCut }) {

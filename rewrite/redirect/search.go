@@ -39,6 +39,7 @@ type search struct {
 	list       *List
 	request    rewrite.URL
 	name       string // the canonical name of its host
+	hasEscapes bool   // in its path
 	isNormal   bool   // its path has no escape such as %61
 	budget     automata.Budget
 	passedOver int // the rules so far whose Path has matched in vain
@@ -68,7 +69,8 @@ func newSearch(l *List, u *rewrite.URL, r Request) *search {
 	s.request = *u
 	s.list, s.headers.request = l, r
 	s.name = canonicalName(u.Host, &s.scratch)
-	s.isNormal = strings.IndexByte(u.Path, '%') < 0 || escape.IsNormal(u.Path)
+	s.hasEscapes = strings.IndexByte(u.Path, '%') >= 0
+	s.isNormal = !s.hasEscapes || escape.IsNormal(u.Path)
 	s.budget, s.passedOver = l.limits.Budget, 0
 	return s
 }
@@ -182,7 +184,9 @@ func (s *search) tryRule(index int, v automata.Verdict) (isBest bool) {
 		return false
 	}
 	s.best, s.err = index, err
-	s.match, s.trial = s.trial, s.match // a swap, so that both keep their memory
+	// Swapping lets both keep their memory. It takes longer for whole structs than for their fields.
+	s.match.path, s.trial.path = s.trial.path, s.match.path
+	s.match.query, s.trial.query = s.trial.query, s.match.query
 	return true
 }
 

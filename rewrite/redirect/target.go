@@ -18,6 +18,9 @@ type target struct {
 	name   string // of its host, if that is fixed
 	fixed  string // see fixedLocation
 
+	opening   string // the scheme with "://", and the host if that is fixed
+	hostStart int    // in a Location
+
 	host, path, query, fragment []placeholder.Part
 
 	dropsQuery  bool
@@ -111,8 +114,11 @@ func (p targetParser) parseOrigin(t *target, text string) (pathStart int, err er
 	if err == nil {
 		t.host, err = p.parseHost(host)
 	}
+	t.opening = t.scheme + "://"
+	t.hostStart = len(t.opening)
 	if len(t.host) == 1 && t.host[0].Group == 0 {
 		t.name, _ = hostname.Split(t.host[0].Text)
+		t.opening += t.host[0].Text
 	}
 	return base + len(host), placeholder.Shifted(err, base)
 }
