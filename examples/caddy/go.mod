@@ -4,7 +4,7 @@ go 1.27.0
 
 require (
 	github.com/caddyserver/caddy/v2 v2.11.9
-	github.com/readdress/readdress v0.0.0-20270108190152-0b8801db77ae
+	github.com/readdress/readdress v0.0.0-20270108190510-0d8f03196cb4
 	github.com/stretchr/testify v1.12.1
 )
 
