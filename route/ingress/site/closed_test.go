@@ -49,3 +49,23 @@ func TestNoSpellingLeadsAroundAClosedPath(t *testing.T) {
 		assert.Equal(t, want, status, path)
 	}
 }
+
+func TestPaddingDoesNotLeadAroundAClosedPathThatIsPaddedItself(t *testing.T) {
+	closed := []ingress.Backend{{Invalid: true, Weight: 1}}
+	s, problems := site.New([]ingress.Entry{
+		{Pattern: route.Pattern{Path: "/"}, Backends: []ingress.Backend{{Upstream: "app:80", Weight: 1}}},
+		{Pattern: route.Pattern{Path: "/Inc./secret"}, Backends: closed},
+		{Pattern: route.Pattern{Path: "/Ltd%20/secret"}, Backends: closed},
+	}, nil)
+	require.Empty(t, slices.DeleteFunc(problems, isNoteOf500))
+
+	for path, want := range map[string]int{
+		"/Inc./secret%00": 400, "/Inc./secret%00.png": 400, "/Inc./sec%09ret": 400, "/Inc./secret%20": 400, "/Inc./%20secret/x": 400,
+		"/Ltd%20/secret%00": 400, "/Ltd%20/sec%0Aret": 400,
+		"/Inc.": 0, "/Inc./public%20": 0, "/Inc./secrets%00": 0,
+	} {
+		var d site.Decision
+		s.Decide(&d, site.Request{URL: rewrite.URL{Scheme: "http", Host: "shop.example", Path: path}}, nil)
+		assert.Equal(t, want, d.Status, path)
+	}
+}

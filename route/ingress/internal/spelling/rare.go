@@ -46,17 +46,21 @@ var (
 )
 
 // appendUnpadded adds /admin/x for /%20adm%09in./x%00y. Windows and some frameworks drop the outer spaces and the
-// final dots of a name, parsers of URLs drop tabs and line breaks, and NUL ends a string in C.
+// final dots of a name, parsers of URLs drop tabs and line breaks, and NUL ends a string in C. Each step adds a
+// reading, because a server that keeps the dots takes /Inc./x%00 for /Inc./x, which may be guarded in that spelling.
 func appendUnpadded(list []string, p string) []string {
 	if !strings.Contains(p, "%") && !strings.Contains(p, ".") || !isPadded(p) { // the first tests are quicker
 		return list
 	}
 	p, _, _ = strings.Cut(whiteSpace.Replace(backslashes.Replace(Decode(p))), "%00")
-	p = decodedName.ReplaceAllStringFunc(p, func(name string) string {
-		name = cmp.Or(strings.TrimRight(name, ". "), name) // a dot-segment keeps its dots
-		return strings.ReplaceAll(strings.Trim(name, " "), " ", "%20")
+	withoutSpaces := decodedName.ReplaceAllStringFunc(p, func(name string) string { return strings.Trim(name, " ") })
+	withoutDots := decodedName.ReplaceAllStringFunc(withoutSpaces, func(name string) string {
+		return cmp.Or(strings.TrimRight(name, ". "), name) // a dot-segment keeps its dots
 	})
-	return appendResolved(list, loosest(p))
+	for _, form := range slices.Compact([]string{p, withoutSpaces, withoutDots}) {
+		list = appendResolved(list, loosest(strings.ReplaceAll(form, " ", "%20")))
+	}
+	return list
 }
 
 func isPadded(p string) bool {
