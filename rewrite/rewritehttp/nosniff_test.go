@@ -78,7 +78,6 @@ func TestNewProxyGuessesNoTypeAgainstNosniff(t *testing.T) {
 	}
 }
 
-// The upgrade page says so.
 func TestAPresetTypeGainsASecondValue(t *testing.T) {
 	proxy := rewritehttp.NewProxy(backendOf(t, func(w http.ResponseWriter, _ *http.Request) {
 		w.Header()["Content-Type"], w.Header()["X-Content-Type-Options"] = nil, []string{"nosniff"}

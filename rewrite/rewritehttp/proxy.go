@@ -54,7 +54,8 @@ import (
 //   - 400 if the request or a rewrite was refused. Such a request is never sent. An ErrorHandler gets
 //     an error that matches [rewrite.ErrRefused], or else finds that with [context.Cause].
 //   - 400 if the client's body is broken, as by an invalid chunk. The error is of the same kind, but the backend
-//     may have got the beginning of the request.
+//     may have got the beginning of the request. A reader that a middleware has put in the place of the body
+//     counts as the client's, so let an ErrorHandler look for that reader's own errors first, with [errors.Is].
 //   - 400 if the header Upgrade is not printable ASCII. That error comes from httputil, and has no type.
 //   - 413 for an [http.MaxBytesError].
 //   - 499 if the request's context was canceled, as it is when the client has left.

@@ -1,22 +1,19 @@
 package manual_test
 
-// The steps of docs/upgrading.md, taken as a user would.
+// The remedies for requests that the proxy refuses, from docs/troubleshooting.md and the comment of NewProxy.
 
 import (
-	"encoding/json"
 	"errors"
 	"io"
 	"net/http"
 	"net/http/httptest"
 	"net/http/httputil"
-	"strings"
 	"testing"
 	"testing/iotest"
 
 	"github.com/stretchr/testify/assert"
 
 	"github.com/readdress/readdress/rewrite/rewritehttp"
-	"github.com/readdress/readdress/visibility"
 )
 
 func discardBody(_ http.ResponseWriter, r *http.Request) { io.Copy(io.Discard, r.Body) }
@@ -65,26 +62,4 @@ func TestFindingTheErrorOfAReplacedBody(t *testing.T) {
 		w.WriteHeader(http.StatusInternalServerError)
 	}
 	assert.Equal(t, http.StatusInternalServerError, codeOf(proxy, http.Header{}, iotest.ErrReader(errDisk)))
-}
-
-// A lenientLevel also takes the names in lower case.
-type lenientLevel struct{ visibility.Level }
-
-func (l *lenientLevel) UnmarshalText(text []byte) error {
-	return l.Level.UnmarshalText([]byte(strings.ToUpper(string(text))))
-}
-
-func (l *lenientLevel) UnmarshalJSON(data []byte) error {
-	var text string
-	err := json.Unmarshal(data, &text)
-	if err != nil {
-		return err
-	}
-	return l.UnmarshalText([]byte(text))
-}
-
-func TestATypeThatEmbedsALevelKeepsItsOwnNames(t *testing.T) {
-	var level lenientLevel
-	assert.NoError(t, json.Unmarshal([]byte(`"none"`), &level))
-	assert.Equal(t, visibility.None, level.Level)
 }

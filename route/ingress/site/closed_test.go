@@ -69,3 +69,17 @@ func TestPaddingDoesNotLeadAroundAClosedPathThatIsPaddedItself(t *testing.T) {
 		assert.Equal(t, want, d.Status, path)
 	}
 }
+
+func TestAPaddedExceptionNeedsItsPlainNameToBeOpenToo(t *testing.T) {
+	entries := []ingress.Entry{
+		{Pattern: path("/"), Backends: []ingress.Backend{{Upstream: "app:80", Invalid: true, Weight: 1}}},
+		{Pattern: path("/Inc."), Backends: to("app")},
+		{Pattern: path("/Inc"), Backends: to("app")},
+	}
+	r := request(t, "http://shop.example/Inc.", nil)
+	var d site.Decision
+	build(t, entries[:2]...).Decide(&d, r, nil)
+	assert.Equal(t, 400, d.Status)
+	build(t, entries...).Decide(&d, r, nil)
+	assert.Zero(t, d.Status)
+}

@@ -123,6 +123,7 @@ func (d *Decision) Response() *ingress.Response {
 //
 //   - /admin%0A, because the $ of a regular expression may match before a final newline.
 //   - /admin./x, /%20admin, /adm%09in and /admin%00, because some servers drop such dots, spaces and controls.
+//     So an open /Inc. below a guarded / of the same Service is refused, unless /Inc is open too.
 //   - /jobs/7%3Acancel and /jobs/..:cancel, if the template /jobs/{name}:cancel is guarded.
 //   - /?debug&debug=1, if debug=1 is guarded, because a backend may skip a parameter without a value.
 //
