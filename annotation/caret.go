@@ -8,7 +8,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"github.com/readdress/readdress/internal/runewidth"
+	"github.com/readdress/readdress/internal/text/runewidth"
 )
 
 // maxColumns is the width to which Caret shortens a line.

@@ -9,8 +9,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/readdress/readdress/internal/errlist"
-	"github.com/readdress/readdress/internal/quoted"
+	"github.com/readdress/readdress/internal/faults/errlist"
+	"github.com/readdress/readdress/internal/faults/quoted"
 	"github.com/readdress/readdress/rewrite"
 )
 

@@ -9,8 +9,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/readdress/readdress/internal/jsonread"
-	"github.com/readdress/readdress/internal/names"
+	"github.com/readdress/readdress/internal/decode/jsonread"
+	"github.com/readdress/readdress/internal/faults/names"
 	"github.com/readdress/readdress/rewrite"
 )
 

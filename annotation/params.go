@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"unicode/utf8"
 
-	"github.com/readdress/readdress/internal/query"
+	"github.com/readdress/readdress/internal/text/query"
 	"github.com/readdress/readdress/rewrite"
 )
 

@@ -6,7 +6,7 @@ import (
 	"cmp"
 	"strings"
 
-	"github.com/readdress/readdress/internal/names"
+	"github.com/readdress/readdress/internal/faults/names"
 )
 
 // keywordNames are the names in keywords, and keywordList joins them for a

@@ -21,9 +21,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/readdress/readdress/internal/httpcopy"
-	"github.com/readdress/readdress/internal/nilcheck"
-	"github.com/readdress/readdress/internal/notes"
+	"github.com/readdress/readdress/internal/serve/httpcopy"
+	"github.com/readdress/readdress/internal/serve/nilcheck"
+	"github.com/readdress/readdress/internal/serve/notes"
 )
 
 // Handler returns a handler that passes a copy of each request to next, and then calls each function in done once,

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/readdress/readdress/internal/inspect/inrewrite"
-	"github.com/readdress/readdress/internal/notes"
+	"github.com/readdress/readdress/internal/serve/notes"
 	"github.com/readdress/readdress/rewrite"
 )
 

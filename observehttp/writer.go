@@ -9,7 +9,7 @@ import (
 	"net/http"
 	"sync/atomic"
 
-	"github.com/readdress/readdress/internal/httpedit"
+	"github.com/readdress/readdress/internal/serve/httpedit"
 )
 
 // A countedBody has an atomic count, because a transport may still be reading it when the handler has returned.

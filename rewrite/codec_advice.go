@@ -9,8 +9,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/readdress/readdress/internal/jsonread"
-	"github.com/readdress/readdress/internal/names"
+	"github.com/readdress/readdress/internal/decode/jsonread"
+	"github.com/readdress/readdress/internal/faults/names"
 )
 
 // sampleArgs returns the names of the parameters as literals, which the text form and JSON write alike.

@@ -12,7 +12,7 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/readdress/readdress/internal/jsonread"
+	"github.com/readdress/readdress/internal/decode/jsonread"
 )
 
 // jsonName returns the key of an action.

@@ -10,9 +10,9 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"github.com/readdress/readdress/internal/enum"
-	"github.com/readdress/readdress/internal/jsonread"
-	"github.com/readdress/readdress/internal/names"
+	"github.com/readdress/readdress/internal/decode/enum"
+	"github.com/readdress/readdress/internal/decode/jsonread"
+	"github.com/readdress/readdress/internal/faults/names"
 )
 
 // opNamed maps the names of the constructors to ops.

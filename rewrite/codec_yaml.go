@@ -8,8 +8,8 @@ import (
 	"fmt"
 	"reflect"
 
-	"github.com/readdress/readdress/internal/jsonread"
-	"github.com/readdress/readdress/internal/yamlread"
+	"github.com/readdress/readdress/internal/decode/jsonread"
+	"github.com/readdress/readdress/internal/decode/yamlread"
 )
 
 // These types tell package yamlread which fields of the JSON are numbers or booleans, or contain them. It

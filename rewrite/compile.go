@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/readdress/readdress/internal/regex"
+	"github.com/readdress/readdress/internal/match/regex"
 )
 
 // Compile, which prepares the rules and then compiles each hook.

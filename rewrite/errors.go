@@ -8,8 +8,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/readdress/readdress/internal/errlist"
-	"github.com/readdress/readdress/internal/quoted"
+	"github.com/readdress/readdress/internal/faults/errlist"
+	"github.com/readdress/readdress/internal/faults/quoted"
 )
 
 // ErrRefused matches every request-time error of this package with errors.Is.

@@ -12,7 +12,7 @@ package rewrite
 import (
 	"strings"
 
-	"github.com/readdress/readdress/internal/escape"
+	"github.com/readdress/readdress/internal/text/escape"
 )
 
 // doubleSlash reports whether a path starts with "//" or "/\". A browser would read what follows as a host.

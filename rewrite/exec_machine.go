@@ -6,9 +6,9 @@ import (
 	"math"
 	"strings"
 
-	"github.com/readdress/readdress/internal/automata"
-	"github.com/readdress/readdress/internal/escape"
-	"github.com/readdress/readdress/internal/hostname"
+	"github.com/readdress/readdress/internal/match/automata"
+	"github.com/readdress/readdress/internal/text/escape"
+	"github.com/readdress/readdress/internal/text/hostname"
 )
 
 // A machine runs any instruction. Apply uses one if the hook does more than

@@ -2,7 +2,7 @@ package rewrite
 
 // The walk, which runs the instructions that consume a prefix of the path.
 
-import "github.com/readdress/readdress/internal/escape"
+import "github.com/readdress/readdress/internal/text/escape"
 
 // walk runs prefix instructions on path[from:], starting with in. It returns the final
 // instruction or the list that follows them, and the offset of the rest of the path.

@@ -18,7 +18,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/escape"
+	"github.com/readdress/readdress/internal/text/escape"
 )
 
 // A shortcut rewrites a request by one pattern, sub: a path template (sub.from) or an expression (sub.regex).

@@ -7,10 +7,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/automata"
-	"github.com/readdress/readdress/internal/escape"
-	"github.com/readdress/readdress/internal/query"
-	"github.com/readdress/readdress/internal/sieve"
+	"github.com/readdress/readdress/internal/match/automata"
+	"github.com/readdress/readdress/internal/match/sieve"
+	"github.com/readdress/readdress/internal/text/escape"
+	"github.com/readdress/readdress/internal/text/query"
 )
 
 // A StepCode says what one rule did to a URL.

@@ -24,7 +24,7 @@ import (
 	"sort"
 	"strings"
 
-	"github.com/readdress/readdress/internal/escape"
+	"github.com/readdress/readdress/internal/text/escape"
 )
 
 // A restKind is what is known at compile time about how the rest begins.

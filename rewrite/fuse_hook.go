@@ -6,9 +6,9 @@ package rewrite
 import (
 	"slices"
 
-	"github.com/readdress/readdress/internal/automata"
-	"github.com/readdress/readdress/internal/hostname"
-	"github.com/readdress/readdress/internal/regex"
+	"github.com/readdress/readdress/internal/match/automata"
+	"github.com/readdress/readdress/internal/match/regex"
+	"github.com/readdress/readdress/internal/text/hostname"
 )
 
 // compile compiles hook.steps. If they exceed a limit, it returns the step at

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/escape"
-	"github.com/readdress/readdress/internal/regex"
+	"github.com/readdress/readdress/internal/match/regex"
+	"github.com/readdress/readdress/internal/text/escape"
 )
 
 // reduceToPrefix turns s into a prefix action if the expression and template are

@@ -5,8 +5,8 @@ package rewrite
 import (
 	"strings"
 
-	"github.com/readdress/readdress/internal/escape"
-	"github.com/readdress/readdress/internal/hostname"
+	"github.com/readdress/readdress/internal/text/escape"
+	"github.com/readdress/readdress/internal/text/hostname"
 )
 
 // DotSegments selects how Clean handles the segments "." and "..", including

@@ -5,7 +5,7 @@ package rewrite
 import (
 	"strings"
 
-	"github.com/readdress/readdress/internal/escape"
+	"github.com/readdress/readdress/internal/text/escape"
 )
 
 // The flags of scanPath and scanEscapes.

@@ -4,9 +4,9 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/readdress/readdress/internal/automata"
 	"github.com/readdress/readdress/internal/inspect"
-	"github.com/readdress/readdress/internal/regex"
+	"github.com/readdress/readdress/internal/match/automata"
+	"github.com/readdress/readdress/internal/match/regex"
 )
 
 // An inspector lets other packages of this module reach private state of this one. They call its methods

@@ -5,8 +5,8 @@ package rewrite
 import (
 	"strings"
 
-	"github.com/readdress/readdress/internal/escape"
 	"github.com/readdress/readdress/internal/inspect"
+	"github.com/readdress/readdress/internal/text/escape"
 )
 
 // An Inverse maps the URLs in a backend's response headers back to those

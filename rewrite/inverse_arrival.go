@@ -17,9 +17,9 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/readdress/readdress/internal/escape"
 	"github.com/readdress/readdress/internal/inspect"
-	"github.com/readdress/readdress/internal/query"
+	"github.com/readdress/readdress/internal/text/escape"
+	"github.com/readdress/readdress/internal/text/query"
 )
 
 // A Router knows the routes of a proxy that chooses its rules or its backend by the URL.

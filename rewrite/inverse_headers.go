@@ -5,8 +5,8 @@ package rewrite
 import (
 	"strings"
 
-	"github.com/readdress/readdress/internal/escape"
-	"github.com/readdress/readdress/internal/hostname"
+	"github.com/readdress/readdress/internal/text/escape"
+	"github.com/readdress/readdress/internal/text/hostname"
 )
 
 // Refresh maps back the URL in a Refresh header, such as "5;

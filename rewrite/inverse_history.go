@@ -20,8 +20,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/escape"
 	"github.com/readdress/readdress/internal/inspect"
+	"github.com/readdress/readdress/internal/text/escape"
 )
 
 // A leg is one rewrite of a request, with its input.

@@ -13,8 +13,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/hostname"
-	"github.com/readdress/readdress/internal/query"
+	"github.com/readdress/readdress/internal/text/hostname"
+	"github.com/readdress/readdress/internal/text/query"
 	"github.com/readdress/readdress/rewrite"
 )
 

@@ -17,7 +17,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/escape"
+	"github.com/readdress/readdress/internal/text/escape"
 )
 
 // A splitting says how the parameters of a target divide a segment that they share.

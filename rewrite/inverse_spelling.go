@@ -6,9 +6,9 @@ import (
 	"net/netip"
 	"strings"
 
-	"github.com/readdress/readdress/internal/escape"
-	"github.com/readdress/readdress/internal/hostname"
-	"github.com/readdress/readdress/internal/query"
+	"github.com/readdress/readdress/internal/text/escape"
+	"github.com/readdress/readdress/internal/text/hostname"
+	"github.com/readdress/readdress/internal/text/query"
 )
 
 // sameAuthority reports whether a and b have the same host and port. Two ports

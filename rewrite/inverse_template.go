@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/escape"
+	"github.com/readdress/readdress/internal/text/escape"
 )
 
 // reversePattern prepares a rule, sub, for being undone; it runs at compile time. The rule matches sub.from,

@@ -18,8 +18,8 @@ import (
 	"cmp"
 	"strings"
 
-	"github.com/readdress/readdress/internal/escape"
-	"github.com/readdress/readdress/internal/hostname"
+	"github.com/readdress/readdress/internal/text/escape"
+	"github.com/readdress/readdress/internal/text/hostname"
 )
 
 // A reference is a URL reference with an authority or an absolute path, split as RFC 3986 does.

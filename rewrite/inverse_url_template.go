@@ -14,7 +14,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/query"
+	"github.com/readdress/readdress/internal/text/query"
 )
 
 // A urlChange is what RewriteURL did to one request.

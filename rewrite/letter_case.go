@@ -1,6 +1,6 @@
 package rewrite
 
-import "github.com/readdress/readdress/internal/escape"
+import "github.com/readdress/readdress/internal/text/escape"
 
 // LowerPath, and the other uses of letter case.
 

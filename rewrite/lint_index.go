@@ -20,9 +20,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/automata"
-	"github.com/readdress/readdress/internal/pathtemplate"
-	"github.com/readdress/readdress/internal/regex"
+	"github.com/readdress/readdress/internal/match/automata"
+	"github.com/readdress/readdress/internal/match/pathtemplate"
+	"github.com/readdress/readdress/internal/match/regex"
 )
 
 // failedTests is the index. It has the tests of the earlier Last rules, all of which a URL must have failed

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/readdress/readdress/internal/automata"
+	"github.com/readdress/readdress/internal/match/automata"
 )
 
 // checkOrder checks the steps of one hook.

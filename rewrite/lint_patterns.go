@@ -21,10 +21,10 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/readdress/readdress/internal/automata"
 	"github.com/readdress/readdress/internal/inspect"
-	"github.com/readdress/readdress/internal/regex"
-	"github.com/readdress/readdress/internal/slip"
+	"github.com/readdress/readdress/internal/match/automata"
+	"github.com/readdress/readdress/internal/match/regex"
+	"github.com/readdress/readdress/internal/match/slip"
 )
 
 // A patternChain has the patterns with the same inspect.Pattern.Chain.

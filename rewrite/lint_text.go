@@ -8,8 +8,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/readdress/readdress/internal/regex"
-	"github.com/readdress/readdress/internal/slip"
+	"github.com/readdress/readdress/internal/match/regex"
+	"github.com/readdress/readdress/internal/match/slip"
 )
 
 const useOwnSyntax = "refer to a capture in the syntax of this controller, if it has one, or remove it if nothing is to be inserted"

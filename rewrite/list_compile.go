@@ -22,9 +22,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/automata"
-	"github.com/readdress/readdress/internal/pathtemplate"
-	"github.com/readdress/readdress/internal/sieve"
+	"github.com/readdress/readdress/internal/match/automata"
+	"github.com/readdress/readdress/internal/match/pathtemplate"
+	"github.com/readdress/readdress/internal/match/sieve"
 )
 
 // Limits on the lists of one hook.

@@ -14,10 +14,10 @@ import (
 	"sort"
 	"strings"
 
-	"github.com/readdress/readdress/internal/automata"
-	"github.com/readdress/readdress/internal/escape"
-	"github.com/readdress/readdress/internal/regex"
-	"github.com/readdress/readdress/internal/sieve"
+	"github.com/readdress/readdress/internal/match/automata"
+	"github.com/readdress/readdress/internal/match/regex"
+	"github.com/readdress/readdress/internal/match/sieve"
+	"github.com/readdress/readdress/internal/text/escape"
 )
 
 func (s *step) needsFilter() bool { return s.fold || s.engine() != nil }

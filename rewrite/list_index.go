@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/sieve"
+	"github.com/readdress/readdress/internal/match/sieve"
 )
 
 // A pathIndex has buckets by the canonical text that a path must be equal to, or begin with.

@@ -11,8 +11,8 @@ package rewrite
 import (
 	"strings"
 
-	"github.com/readdress/readdress/internal/escape"
-	"github.com/readdress/readdress/internal/sieve"
+	"github.com/readdress/readdress/internal/match/sieve"
+	"github.com/readdress/readdress/internal/text/escape"
 )
 
 // applyList is Apply for such a hook, and a path that begins with a slash. s may be nil only if the hook

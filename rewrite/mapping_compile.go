@@ -9,13 +9,13 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/readdress/readdress/internal/automata"
-	"github.com/readdress/readdress/internal/cause"
-	"github.com/readdress/readdress/internal/errlist"
-	"github.com/readdress/readdress/internal/escape"
-	"github.com/readdress/readdress/internal/hostname"
-	"github.com/readdress/readdress/internal/placeholder"
-	"github.com/readdress/readdress/internal/regex"
+	"github.com/readdress/readdress/internal/faults/cause"
+	"github.com/readdress/readdress/internal/faults/errlist"
+	"github.com/readdress/readdress/internal/match/automata"
+	"github.com/readdress/readdress/internal/match/placeholder"
+	"github.com/readdress/readdress/internal/match/regex"
+	"github.com/readdress/readdress/internal/text/escape"
+	"github.com/readdress/readdress/internal/text/hostname"
 )
 
 // A MappingError describes an invalid Mapping.

@@ -5,8 +5,8 @@ package rewrite
 import (
 	"strings"
 
-	"github.com/readdress/readdress/internal/automata"
-	"github.com/readdress/readdress/internal/hostname"
+	"github.com/readdress/readdress/internal/match/automata"
+	"github.com/readdress/readdress/internal/text/hostname"
 )
 
 // Mappings is a compiled list of [Mapping] values, for [Inverse.With]. It is

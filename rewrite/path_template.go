@@ -17,9 +17,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/escape"
-	"github.com/readdress/readdress/internal/pathtemplate"
-	"github.com/readdress/readdress/internal/placeholder"
+	"github.com/readdress/readdress/internal/match/pathtemplate"
+	"github.com/readdress/readdress/internal/match/placeholder"
+	"github.com/readdress/readdress/internal/text/escape"
 )
 
 // A pathPattern is a path template that paths are matched against. Its parameters are numbered from 1 in

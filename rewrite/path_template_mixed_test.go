@@ -8,10 +8,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/readdress/readdress/internal/escape"
 	"github.com/readdress/readdress/internal/test/cost"
 	"github.com/readdress/readdress/internal/test/templatetest"
 	"github.com/readdress/readdress/internal/test/testseed"
+	"github.com/readdress/readdress/internal/text/escape"
 	"github.com/readdress/readdress/rewrite"
 )
 

@@ -11,9 +11,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/readdress/readdress/internal/escape"
 	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/internal/test/testurl"
+	"github.com/readdress/readdress/internal/text/escape"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritetest"
 )

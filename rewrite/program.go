@@ -3,8 +3,8 @@ package rewrite
 // Program: what Compile makes and Apply runs.
 
 import (
-	"github.com/readdress/readdress/internal/automata"
-	"github.com/readdress/readdress/internal/hostname"
+	"github.com/readdress/readdress/internal/match/automata"
+	"github.com/readdress/readdress/internal/text/hostname"
 )
 
 // A Program is a compiled list of rules. It is immutable and safe for

@@ -5,7 +5,7 @@ package rewrite
 import (
 	"strings"
 
-	"github.com/readdress/readdress/internal/query"
+	"github.com/readdress/readdress/internal/text/query"
 )
 
 // A queryPass is a fused chain of query actions.

@@ -10,8 +10,8 @@ import (
 	"sort"
 	"strings"
 
-	"github.com/readdress/readdress/internal/escape"
-	"github.com/readdress/readdress/internal/query"
+	"github.com/readdress/readdress/internal/text/escape"
+	"github.com/readdress/readdress/internal/text/query"
 )
 
 // A keySet looks up keys in a list of names. A filter on the first two bytes

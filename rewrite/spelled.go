@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/escape"
+	"github.com/readdress/readdress/internal/text/escape"
 )
 
 // spelled counts the segments in the fixed path or prefix that s writes.

@@ -3,7 +3,7 @@ package rewrite
 import (
 	"strconv"
 
-	"github.com/readdress/readdress/internal/escape"
+	"github.com/readdress/readdress/internal/text/escape"
 )
 
 // Steps: the rules as the compiler, Explain and Lint see them.

@@ -5,9 +5,9 @@ package rewrite
 import (
 	"slices"
 
-	"github.com/readdress/readdress/internal/automata"
-	"github.com/readdress/readdress/internal/escape"
-	"github.com/readdress/readdress/internal/regex"
+	"github.com/readdress/readdress/internal/match/automata"
+	"github.com/readdress/readdress/internal/match/regex"
+	"github.com/readdress/readdress/internal/text/escape"
 )
 
 // A substitution is a pattern with the template that replaces its matches.

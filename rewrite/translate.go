@@ -21,12 +21,12 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/escape"
-	"github.com/readdress/readdress/internal/hostname"
 	"github.com/readdress/readdress/internal/inspect"
-	"github.com/readdress/readdress/internal/pathtemplate"
-	"github.com/readdress/readdress/internal/query"
-	"github.com/readdress/readdress/internal/regex"
+	"github.com/readdress/readdress/internal/match/pathtemplate"
+	"github.com/readdress/readdress/internal/match/regex"
+	"github.com/readdress/readdress/internal/text/escape"
+	"github.com/readdress/readdress/internal/text/hostname"
+	"github.com/readdress/readdress/internal/text/query"
 )
 
 // translate is the entry point. It returns the steps of h, the rules that one call of Apply runs.

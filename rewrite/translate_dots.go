@@ -10,9 +10,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/escape"
 	"github.com/readdress/readdress/internal/inspect"
-	"github.com/readdress/readdress/internal/regex"
+	"github.com/readdress/readdress/internal/match/regex"
+	"github.com/readdress/readdress/internal/text/escape"
 )
 
 // dotBytes are the bytes of ".", "%2e" and "%2E". They count singly, since a capture can end within %2e.

@@ -7,12 +7,12 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/readdress/readdress/internal/escape"
 	"github.com/readdress/readdress/internal/inspect"
 	"github.com/readdress/readdress/internal/inspect/inrewrite"
 	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/internal/test/testurl"
 	"github.com/readdress/readdress/internal/test/texts"
+	"github.com/readdress/readdress/internal/text/escape"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritetest"
 )

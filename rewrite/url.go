@@ -5,7 +5,7 @@ package rewrite
 import (
 	"strings"
 
-	"github.com/readdress/readdress/internal/escape"
+	"github.com/readdress/readdress/internal/text/escape"
 )
 
 // A URL holds the components of a request URL as they appear on the wire. It

@@ -8,8 +8,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/placeholder"
-	"github.com/readdress/readdress/internal/query"
+	"github.com/readdress/readdress/internal/match/placeholder"
+	"github.com/readdress/readdress/internal/text/query"
 )
 
 // A urlPattern is what RewriteURL adds to a substitution. Parameters are numbered in the order

@@ -18,7 +18,7 @@ package route
 import (
 	"sync"
 
-	"github.com/readdress/readdress/internal/automata"
+	"github.com/readdress/readdress/internal/match/automata"
 )
 
 const (

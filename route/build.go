@@ -11,9 +11,9 @@ import (
 	"math/rand/v2"
 	"slices"
 
-	"github.com/readdress/readdress/internal/automata"
-	"github.com/readdress/readdress/internal/regex"
-	"github.com/readdress/readdress/internal/slip"
+	"github.com/readdress/readdress/internal/match/automata"
+	"github.com/readdress/readdress/internal/match/regex"
+	"github.com/readdress/readdress/internal/match/slip"
 )
 
 // A builder validates and collects routes. Equal hosts, paths, expressions and

@@ -10,8 +10,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/readdress/readdress/internal/quoted"
-	"github.com/readdress/readdress/internal/token"
+	"github.com/readdress/readdress/internal/faults/quoted"
+	"github.com/readdress/readdress/internal/text/token"
 )
 
 // conditions compiles w.

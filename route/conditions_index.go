@@ -14,7 +14,7 @@ package route
 import (
 	"slices"
 
-	"github.com/readdress/readdress/internal/sieve"
+	"github.com/readdress/readdress/internal/match/sieve"
 )
 
 // manyMembers is the number of routes with one pattern from which on they are indexed.

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/query"
-	"github.com/readdress/readdress/internal/token"
+	"github.com/readdress/readdress/internal/text/query"
+	"github.com/readdress/readdress/internal/text/token"
 	"github.com/readdress/readdress/rewrite"
 )
 

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/readdress/readdress/internal/query"
+	"github.com/readdress/readdress/internal/text/query"
 )
 
 // maxReread is how many bytes of a request a lookup reads before it begins to keep values.

@@ -6,7 +6,7 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/readdress/readdress/internal/errlist"
+	"github.com/readdress/readdress/internal/faults/errlist"
 )
 
 // ErrNoRoute is returned by [Table.Route] if no route matches. Respond with 404

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/readdress/readdress/internal/hostname"
+	"github.com/readdress/readdress/internal/text/hostname"
 	"github.com/readdress/readdress/route"
 )
 

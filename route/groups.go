@@ -11,10 +11,10 @@ import (
 	"math"
 	"slices"
 
-	"github.com/readdress/readdress/internal/automata"
-	"github.com/readdress/readdress/internal/escape"
 	"github.com/readdress/readdress/internal/inspect"
-	"github.com/readdress/readdress/internal/regex"
+	"github.com/readdress/readdress/internal/match/automata"
+	"github.com/readdress/readdress/internal/match/regex"
+	"github.com/readdress/readdress/internal/text/escape"
 )
 
 // groupBudgetFactor multiplies the budget of an expression for finding its groups. That takes more work

@@ -2,7 +2,7 @@ package route
 
 import (
 	"github.com/readdress/readdress/internal/inspect"
-	"github.com/readdress/readdress/internal/token"
+	"github.com/readdress/readdress/internal/text/token"
 	"github.com/readdress/readdress/rewrite"
 )
 

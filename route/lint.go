@@ -8,8 +8,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/regex"
-	"github.com/readdress/readdress/internal/slip"
+	"github.com/readdress/readdress/internal/match/regex"
+	"github.com/readdress/readdress/internal/match/slip"
 )
 
 // Lint reports routes that are valid but can never match what they seem meant for, in the

@@ -8,8 +8,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/slip"
-	"github.com/readdress/readdress/internal/token"
+	"github.com/readdress/readdress/internal/match/slip"
+	"github.com/readdress/readdress/internal/text/token"
 )
 
 // noteConditions keeps the findings of Lint for w, whose compiled form is c.

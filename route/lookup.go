@@ -6,7 +6,7 @@ package route
 import (
 	"strings"
 
-	"github.com/readdress/readdress/internal/escape"
+	"github.com/readdress/readdress/internal/text/escape"
 )
 
 // fewRecords is the number of records up to which a host is scanned.

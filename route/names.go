@@ -2,7 +2,7 @@ package route
 
 // Reading enumerations from configuration files. They are written as numbers.
 
-import "github.com/readdress/readdress/internal/enum"
+import "github.com/readdress/readdress/internal/decode/enum"
 
 var (
 	pathTypes = enum.Names[PathType]{Type: "route.PathType", Names: pathTypeNames[:]}

@@ -7,7 +7,7 @@ package route
 import (
 	"math/bits"
 
-	"github.com/readdress/readdress/internal/escape"
+	"github.com/readdress/readdress/internal/text/escape"
 )
 
 // A pathTable is the hash table of the Exact, Prefix and TextPrefix paths of one

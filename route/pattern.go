@@ -9,10 +9,10 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/readdress/readdress/internal/escape"
-	"github.com/readdress/readdress/internal/hostname"
-	"github.com/readdress/readdress/internal/quoted"
-	"github.com/readdress/readdress/internal/slip"
+	"github.com/readdress/readdress/internal/faults/quoted"
+	"github.com/readdress/readdress/internal/match/slip"
+	"github.com/readdress/readdress/internal/text/escape"
+	"github.com/readdress/readdress/internal/text/hostname"
 	"github.com/readdress/readdress/rewrite"
 )
 

@@ -15,7 +15,7 @@ import (
 	"encoding/binary"
 	"math"
 
-	"github.com/readdress/readdress/internal/automata"
+	"github.com/readdress/readdress/internal/match/automata"
 )
 
 // fewExpressions is the number of expressions up to which running each is about as fast as filtering them first.

@@ -6,7 +6,7 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/readdress/readdress/internal/escape"
+	"github.com/readdress/readdress/internal/text/escape"
 )
 
 // parameter matches {name}, {name...} and {name:expression}, whose expression may have a count such as {4}.

@@ -19,7 +19,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/pathtemplate"
+	"github.com/readdress/readdress/internal/match/pathtemplate"
 )
 
 // A suffixNode is a node of a suffix tree. index.suffixNodes[0] is unused, so that 0 means none.

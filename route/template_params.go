@@ -7,8 +7,8 @@ import (
 	"math/bits"
 	"strings"
 
-	"github.com/readdress/readdress/internal/escape"
-	"github.com/readdress/readdress/internal/pathtemplate"
+	"github.com/readdress/readdress/internal/match/pathtemplate"
+	"github.com/readdress/readdress/internal/text/escape"
 )
 
 // Params iterates over the names and values of the parameters of a [Template] in a

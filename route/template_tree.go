@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/escape"
+	"github.com/readdress/readdress/internal/text/escape"
 )
 
 // A node matches literal text, which may be empty, and then branches. The first

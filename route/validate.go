@@ -3,8 +3,8 @@ package route
 import (
 	"fmt"
 
-	"github.com/readdress/readdress/internal/automata"
-	"github.com/readdress/readdress/internal/regex"
+	"github.com/readdress/readdress/internal/match/automata"
+	"github.com/readdress/readdress/internal/match/regex"
 )
 
 // Validate returns the error that NewTable would return for one route, a

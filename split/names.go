@@ -2,7 +2,7 @@ package split
 
 // Reading enumerations from configuration files. They are written as numbers.
 
-import "github.com/readdress/readdress/internal/enum"
+import "github.com/readdress/readdress/internal/decode/enum"
 
 var (
 	schedules = enum.Names[Schedule]{Type: "split.Schedule", Names: []string{"Tijdeman", "SmoothWRR"}}

@@ -10,7 +10,7 @@ import (
 	"reflect"
 	"slices"
 
-	"github.com/readdress/readdress/internal/yamlread"
+	"github.com/readdress/readdress/internal/decode/yamlread"
 )
 
 // A Config is Istio's serviceEntryVisibility, which assigns a visibility to

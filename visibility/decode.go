@@ -10,7 +10,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/readdress/readdress/internal/jsonread"
+	"github.com/readdress/readdress/internal/decode/jsonread"
 )
 
 // ParseConfig parses a Config from JSON; for YAML, see [Config.UnmarshalYAML]. The data is

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/jsonread"
+	"github.com/readdress/readdress/internal/decode/jsonread"
 )
 
 // settingNames are the names by which the text of a mesh configuration shows that it matters here.

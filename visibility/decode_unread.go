@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/jsonread"
+	"github.com/readdress/readdress/internal/decode/jsonread"
 )
 
 // maxUnreadDepth is how deep a setting is looked for. Each level reads its text again.

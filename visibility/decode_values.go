@@ -19,7 +19,7 @@ import (
 	"reflect"
 	"slices"
 
-	"github.com/readdress/readdress/internal/jsonread"
+	"github.com/readdress/readdress/internal/decode/jsonread"
 )
 
 const (

@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/hostname"
+	"github.com/readdress/readdress/internal/text/hostname"
 )
 
 // A Kind is the type of object that an entry comes from.

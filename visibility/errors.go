@@ -10,9 +10,9 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/readdress/readdress/internal/errlist"
-	"github.com/readdress/readdress/internal/names"
-	"github.com/readdress/readdress/internal/quoted"
+	"github.com/readdress/readdress/internal/faults/errlist"
+	"github.com/readdress/readdress/internal/faults/names"
+	"github.com/readdress/readdress/internal/faults/quoted"
 )
 
 // An Error describes an invalid field.

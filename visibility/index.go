@@ -14,7 +14,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/hostname"
+	"github.com/readdress/readdress/internal/text/hostname"
 )
 
 // A DataPlane selects the kind of proxy whose visibility rules apply. The zero DataPlane chooses none; see [NewIndex].

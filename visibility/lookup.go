@@ -6,7 +6,7 @@ import (
 	"net/netip"
 	"strings"
 
-	"github.com/readdress/readdress/internal/hostname"
+	"github.com/readdress/readdress/internal/text/hostname"
 )
 
 // maxName is the longest DNS name in bytes (RFC 1035 section 2.3.4). Longer

@@ -2,7 +2,7 @@ package visibility
 
 // Reading enumerations from configuration files. They are written as numbers.
 
-import "github.com/readdress/readdress/internal/enum"
+import "github.com/readdress/readdress/internal/decode/enum"
 
 var (
 	kinds      = enum.Names[Kind]{Type: "visibility.Kind", Names: []string{"ServiceEntry", "Service"}}

@@ -12,7 +12,7 @@ import (
 	"strings"
 
 	"github.com/readdress/readdress/cmd/readdress/internal/term"
-	"github.com/readdress/readdress/internal/names"
+	"github.com/readdress/readdress/internal/faults/names"
 )
 
 // Exit statuses.

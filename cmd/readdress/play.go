@@ -21,7 +21,7 @@ import (
 
 	"github.com/readdress/readdress/cmd/readdress/internal/play"
 	"github.com/readdress/readdress/cmd/readdress/internal/play/web"
-	"github.com/readdress/readdress/internal/document"
+	"github.com/readdress/readdress/internal/decode/document"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/manifests"
 )

@@ -3,9 +3,9 @@
 //
 // The package that owns the state cannot import its callers, nor a package that names its types.
 // So it registers an inspector here, which is a value with methods and no fields. Callers use the
-// ordinary, typed functions of the package below this one that is named after the owner:
-// inrewrite, inredirect, inroute, insplit, iningress, insite or indialects. This package also has the data that
-// they exchange.
+// ordinary, typed functions of the package that is named after the owner, as inrewrite is after rewrite.
+// Those for the library are below this package. Those for the gateway are in route/ingress/internal, or in
+// internal/ingress if the tool needs them too. This package also has the data that they exchange.
 //
 // Before adding a function there, try to move the code into an internal package that both sides
 // import, as packages survey and httpcopy do.

@@ -5,9 +5,9 @@ package inspect
 // expressions for those that it exempts, and the template of the new URL.
 
 import (
-	"github.com/readdress/readdress/internal/automata"
-	"github.com/readdress/readdress/internal/hostname"
-	"github.com/readdress/readdress/internal/regex"
+	"github.com/readdress/readdress/internal/match/automata"
+	"github.com/readdress/readdress/internal/match/regex"
+	"github.com/readdress/readdress/internal/text/hostname"
 )
 
 // Limits are rewrite.Options in the form that a request is checked against.

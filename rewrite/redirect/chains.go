@@ -16,8 +16,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/escape"
-	"github.com/readdress/readdress/internal/placeholder"
+	"github.com/readdress/readdress/internal/match/placeholder"
+	"github.com/readdress/readdress/internal/text/escape"
 )
 
 // A chain identifies the rules that take the same requests, apart from what their Paths ask for.

@@ -12,12 +12,12 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"github.com/readdress/readdress/internal/automata"
+	"github.com/readdress/readdress/internal/faults/quoted"
 	"github.com/readdress/readdress/internal/inspect"
 	"github.com/readdress/readdress/internal/inspect/inrewrite"
-	"github.com/readdress/readdress/internal/placeholder"
-	"github.com/readdress/readdress/internal/quoted"
-	"github.com/readdress/readdress/internal/regex"
+	"github.com/readdress/readdress/internal/match/automata"
+	"github.com/readdress/readdress/internal/match/placeholder"
+	"github.com/readdress/readdress/internal/match/regex"
 	"github.com/readdress/readdress/rewrite"
 )
 

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/readdress/readdress/internal/token"
+	"github.com/readdress/readdress/internal/text/token"
 )
 
 // conditions has the Query, Headers and UnlessHeaders of a rule.

@@ -5,8 +5,8 @@ package redirect
 import (
 	"fmt"
 
-	"github.com/readdress/readdress/internal/automata"
-	"github.com/readdress/readdress/internal/regex"
+	"github.com/readdress/readdress/internal/match/automata"
+	"github.com/readdress/readdress/internal/match/regex"
 )
 
 // An expression is a compiled regular expression, which all rules with the same text share.

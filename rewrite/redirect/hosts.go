@@ -8,8 +8,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/escape"
-	"github.com/readdress/readdress/internal/hostname"
+	"github.com/readdress/readdress/internal/text/escape"
+	"github.com/readdress/readdress/internal/text/hostname"
 	"github.com/readdress/readdress/rewrite"
 )
 

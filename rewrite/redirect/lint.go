@@ -11,8 +11,8 @@ import (
 
 	"github.com/readdress/readdress/internal/inspect"
 	"github.com/readdress/readdress/internal/inspect/inrewrite"
-	"github.com/readdress/readdress/internal/placeholder"
-	"github.com/readdress/readdress/internal/regex"
+	"github.com/readdress/readdress/internal/match/placeholder"
+	"github.com/readdress/readdress/internal/match/regex"
 	"github.com/readdress/readdress/rewrite"
 )
 

@@ -3,7 +3,7 @@ package redirect
 // Fields that have the syntax of a file in them, such as the status of a pasted line.
 
 import (
-	"github.com/readdress/readdress/internal/slip"
+	"github.com/readdress/readdress/internal/match/slip"
 	"github.com/readdress/readdress/rewrite"
 )
 

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/readdress/readdress/internal/regex"
+	"github.com/readdress/readdress/internal/match/regex"
 	"github.com/readdress/readdress/rewrite"
 )
 

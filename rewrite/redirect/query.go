@@ -6,9 +6,9 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/readdress/readdress/internal/automata"
-	"github.com/readdress/readdress/internal/escape"
-	"github.com/readdress/readdress/internal/placeholder"
+	"github.com/readdress/readdress/internal/match/automata"
+	"github.com/readdress/readdress/internal/match/placeholder"
+	"github.com/readdress/readdress/internal/text/escape"
 )
 
 // A family has the rules with a Query whose scheme, host and Path are all the same, as those for /?p=1 to

@@ -11,10 +11,10 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/readdress/readdress/internal/jsonread"
-	"github.com/readdress/readdress/internal/names"
-	"github.com/readdress/readdress/internal/token"
-	"github.com/readdress/readdress/internal/yamlread"
+	"github.com/readdress/readdress/internal/decode/jsonread"
+	"github.com/readdress/readdress/internal/decode/yamlread"
+	"github.com/readdress/readdress/internal/faults/names"
+	"github.com/readdress/readdress/internal/text/token"
 )
 
 // A Rule answers the requests that meet all of its conditions, which are the fields other than To,

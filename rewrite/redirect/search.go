@@ -14,8 +14,8 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/readdress/readdress/internal/automata"
-	"github.com/readdress/readdress/internal/escape"
+	"github.com/readdress/readdress/internal/match/automata"
+	"github.com/readdress/readdress/internal/text/escape"
 	"github.com/readdress/readdress/rewrite"
 )
 

@@ -6,10 +6,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/escape"
-	"github.com/readdress/readdress/internal/hostname"
-	"github.com/readdress/readdress/internal/placeholder"
-	"github.com/readdress/readdress/internal/slip"
+	"github.com/readdress/readdress/internal/match/placeholder"
+	"github.com/readdress/readdress/internal/match/slip"
+	"github.com/readdress/readdress/internal/text/escape"
+	"github.com/readdress/readdress/internal/text/hostname"
 )
 
 // A target is a parsed To. Its text is escaped.

@@ -3,8 +3,8 @@ package rewritehttp
 import (
 	"strings"
 
-	"github.com/readdress/readdress/internal/hostname"
-	"github.com/readdress/readdress/internal/httpcopy"
+	"github.com/readdress/readdress/internal/serve/httpcopy"
+	"github.com/readdress/readdress/internal/text/hostname"
 )
 
 // fillHost gives the client's host to an http or https URL that has none, if rec is inside a mount. If a middleware

@@ -10,10 +10,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/httpcopy"
-	"github.com/readdress/readdress/internal/nilcheck"
-	"github.com/readdress/readdress/internal/notes"
-	"github.com/readdress/readdress/internal/placeholder"
+	"github.com/readdress/readdress/internal/match/placeholder"
+	"github.com/readdress/readdress/internal/serve/httpcopy"
+	"github.com/readdress/readdress/internal/serve/nilcheck"
+	"github.com/readdress/readdress/internal/serve/notes"
 )
 
 // Guard puts check, a middleware such as a login, in front of the paths of next that are at or below one

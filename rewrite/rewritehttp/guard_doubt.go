@@ -7,8 +7,8 @@ import (
 	"net/url"
 	"strings"
 
-	"github.com/readdress/readdress/internal/escape"
-	"github.com/readdress/readdress/internal/httpcopy"
+	"github.com/readdress/readdress/internal/serve/httpcopy"
+	"github.com/readdress/readdress/internal/text/escape"
 )
 
 // mayLeadAnywhere reports whether the beginning of u.Path says nothing about the page that u reaches.

@@ -9,8 +9,8 @@ import (
 	"net/url"
 	"strings"
 
-	"github.com/readdress/readdress/internal/escape"
-	"github.com/readdress/readdress/internal/httpcopy"
+	"github.com/readdress/readdress/internal/serve/httpcopy"
+	"github.com/readdress/readdress/internal/text/escape"
 )
 
 type openPath struct {

@@ -5,8 +5,8 @@ package rewritehttp
 import (
 	"net/http"
 
-	"github.com/readdress/readdress/internal/httpedit"
-	"github.com/readdress/readdress/internal/notes"
+	"github.com/readdress/readdress/internal/serve/httpedit"
+	"github.com/readdress/readdress/internal/serve/notes"
 )
 
 // withPrivateResponses returns the handler behind a check, whose responses no cache in front may give to another client.

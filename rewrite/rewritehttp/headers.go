@@ -10,11 +10,11 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/httpcopy"
-	"github.com/readdress/readdress/internal/httpedit"
 	"github.com/readdress/readdress/internal/inspect/inrewrite"
-	"github.com/readdress/readdress/internal/notes"
-	"github.com/readdress/readdress/internal/vary"
+	"github.com/readdress/readdress/internal/serve/httpcopy"
+	"github.com/readdress/readdress/internal/serve/httpedit"
+	"github.com/readdress/readdress/internal/serve/notes"
+	"github.com/readdress/readdress/internal/text/vary"
 	"github.com/readdress/readdress/rewrite"
 )
 

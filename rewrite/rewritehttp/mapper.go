@@ -18,10 +18,10 @@ package rewritehttp
 import (
 	"strings"
 
-	"github.com/readdress/readdress/internal/httpcopy"
-	"github.com/readdress/readdress/internal/httpedit"
 	"github.com/readdress/readdress/internal/inspect"
 	"github.com/readdress/readdress/internal/inspect/inrewrite"
+	"github.com/readdress/readdress/internal/serve/httpcopy"
+	"github.com/readdress/readdress/internal/serve/httpedit"
 	"github.com/readdress/readdress/rewrite"
 )
 

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/readdress/readdress/internal/httpcopy"
+	"github.com/readdress/readdress/internal/serve/httpcopy"
 )
 
 // deletesAnother reports whether a cookie, once mapped, would delete an earlier one of the same response that the backend

@@ -19,7 +19,7 @@ import (
 	"reflect"
 	"sync/atomic"
 
-	"github.com/readdress/readdress/internal/httpcopy"
+	"github.com/readdress/readdress/internal/serve/httpcopy"
 	"github.com/readdress/readdress/rewrite"
 )
 

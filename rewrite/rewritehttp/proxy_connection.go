@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/httpcopy"
+	"github.com/readdress/readdress/internal/serve/httpcopy"
 	"github.com/readdress/readdress/rewrite"
 )
 

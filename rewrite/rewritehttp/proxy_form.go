@@ -20,7 +20,7 @@ import (
 	"net/url"
 	"strings"
 
-	"github.com/readdress/readdress/internal/httpcopy"
+	"github.com/readdress/readdress/internal/serve/httpcopy"
 	"github.com/readdress/readdress/rewrite"
 )
 

@@ -9,7 +9,7 @@ import (
 	"net/http/httputil"
 	"sync"
 
-	"github.com/readdress/readdress/internal/httpcopy"
+	"github.com/readdress/readdress/internal/serve/httpcopy"
 )
 
 // withholdInterim returns the request to send for r, which a proxy has made. httputil has joined its hook for interim

@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/readdress/readdress/internal/httpcopy"
+	"github.com/readdress/readdress/internal/serve/httpcopy"
 )
 
 const maxWaitForLogin = 10 * time.Second

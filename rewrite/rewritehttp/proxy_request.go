@@ -7,8 +7,8 @@ import (
 	"net/url"
 	"strings"
 
-	"github.com/readdress/readdress/internal/httpcopy"
-	"github.com/readdress/readdress/internal/notes"
+	"github.com/readdress/readdress/internal/serve/httpcopy"
+	"github.com/readdress/readdress/internal/serve/notes"
 	"github.com/readdress/readdress/rewrite"
 )
 

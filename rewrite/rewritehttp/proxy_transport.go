@@ -7,8 +7,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/readdress/readdress/internal/httpcopy"
-	"github.com/readdress/readdress/internal/notes"
+	"github.com/readdress/readdress/internal/serve/httpcopy"
+	"github.com/readdress/readdress/internal/serve/notes"
 )
 
 // NewProxyTransport returns a new transport with the settings that a reverse proxy needs:

@@ -8,8 +8,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/httpcopy"
 	"github.com/readdress/readdress/internal/inspect/inrewrite"
+	"github.com/readdress/readdress/internal/serve/httpcopy"
 	"github.com/readdress/readdress/rewrite"
 )
 

@@ -4,7 +4,7 @@ import (
 	"net/http"
 	"strings"
 
-	"github.com/readdress/readdress/internal/httpcopy"
+	"github.com/readdress/readdress/internal/serve/httpcopy"
 	"github.com/readdress/readdress/rewrite"
 )
 

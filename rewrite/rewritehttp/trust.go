@@ -5,7 +5,7 @@ package rewritehttp
 import (
 	"net/http"
 
-	"github.com/readdress/readdress/internal/httpcopy"
+	"github.com/readdress/readdress/internal/serve/httpcopy"
 )
 
 // TrustHTTPS returns a handler that tells next, through the request's context, that the client uses

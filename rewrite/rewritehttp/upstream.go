@@ -8,7 +8,7 @@ import (
 	"net/url"
 	"strings"
 
-	"github.com/readdress/readdress/internal/httpcopy"
+	"github.com/readdress/readdress/internal/serve/httpcopy"
 )
 
 // SetUpstream routes pr.Out to target, like ProxyRequest.SetURL: it sets the

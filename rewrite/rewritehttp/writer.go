@@ -9,7 +9,7 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/readdress/readdress/internal/httpedit"
+	"github.com/readdress/readdress/internal/serve/httpedit"
 	"github.com/readdress/readdress/rewrite"
 )
 

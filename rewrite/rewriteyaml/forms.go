@@ -13,10 +13,10 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/readdress/readdress/internal/document"
-	"github.com/readdress/readdress/internal/jsonread"
-	"github.com/readdress/readdress/internal/token"
-	"github.com/readdress/readdress/internal/yamlread"
+	"github.com/readdress/readdress/internal/decode/document"
+	"github.com/readdress/readdress/internal/decode/jsonread"
+	"github.com/readdress/readdress/internal/decode/yamlread"
+	"github.com/readdress/readdress/internal/text/token"
 )
 
 // A form says what one field takes besides the form of package yaml.

@@ -8,8 +8,8 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/readdress/readdress/internal/document"
-	"github.com/readdress/readdress/internal/names"
+	"github.com/readdress/readdress/internal/decode/document"
+	"github.com/readdress/readdress/internal/faults/names"
 )
 
 // A member is a key and its value, as they are written.

@@ -16,8 +16,8 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/readdress/readdress/internal/jsonread"
-	"github.com/readdress/readdress/internal/yamlread"
+	"github.com/readdress/readdress/internal/decode/jsonread"
+	"github.com/readdress/readdress/internal/decode/yamlread"
 )
 
 // outlinedValue checks a value, and returns the node to decode in its place. The outline of a list applies to

@@ -12,8 +12,8 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/readdress/readdress/internal/document"
-	"github.com/readdress/readdress/internal/jsonread"
+	"github.com/readdress/readdress/internal/decode/document"
+	"github.com/readdress/readdress/internal/decode/jsonread"
 )
 
 // scalar checks a node by letting package yaml decode it into a spare value.

@@ -15,7 +15,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/readdress/readdress/internal/document"
+	"github.com/readdress/readdress/internal/decode/document"
 )
 
 // Unmarshal reads a YAML file into the value that v points to. That can be a list of rules, or your own struct

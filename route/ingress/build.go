@@ -7,9 +7,9 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/readdress/readdress/internal/cause"
-	"github.com/readdress/readdress/internal/hostname"
+	"github.com/readdress/readdress/internal/faults/cause"
 	"github.com/readdress/readdress/internal/inspect/inroute"
+	"github.com/readdress/readdress/internal/text/hostname"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress/internal/sizes"

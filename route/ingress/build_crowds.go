@@ -7,7 +7,7 @@ import (
 	"math"
 	"strings"
 
-	"github.com/readdress/readdress/internal/pathtemplate"
+	"github.com/readdress/readdress/internal/match/pathtemplate"
 	"github.com/readdress/readdress/route"
 )
 

@@ -9,10 +9,10 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/readdress/readdress/internal/hostname"
+	"github.com/readdress/readdress/internal/decode/jsonread"
 	"github.com/readdress/readdress/internal/ingress/controllers"
-	"github.com/readdress/readdress/internal/jsonread"
-	"github.com/readdress/readdress/internal/token"
+	"github.com/readdress/readdress/internal/text/hostname"
+	"github.com/readdress/readdress/internal/text/token"
 	"github.com/readdress/readdress/rewrite"
 )
 

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/token"
+	"github.com/readdress/readdress/internal/text/token"
 )
 
 // A Compression says which responses to compress for clients that accept an encoding.

@@ -9,9 +9,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/hostname"
-	"github.com/readdress/readdress/internal/regex"
-	"github.com/readdress/readdress/internal/token"
+	"github.com/readdress/readdress/internal/match/regex"
+	"github.com/readdress/readdress/internal/text/hostname"
+	"github.com/readdress/readdress/internal/text/token"
 )
 
 // A CORSRequest is the part of a request on which CORS depends.

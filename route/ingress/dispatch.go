@@ -11,7 +11,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/readdress/readdress/internal/cause"
+	"github.com/readdress/readdress/internal/faults/cause"
 	"github.com/readdress/readdress/internal/ingress/controllers"
 	"github.com/readdress/readdress/route/ingress/internal/budget"
 )

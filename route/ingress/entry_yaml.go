@@ -10,9 +10,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/jsonread"
-	"github.com/readdress/readdress/internal/names"
-	"github.com/readdress/readdress/internal/yamlread"
+	"github.com/readdress/readdress/internal/decode/jsonread"
+	"github.com/readdress/readdress/internal/decode/yamlread"
+	"github.com/readdress/readdress/internal/faults/names"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress/policy"
 )

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/readdress/readdress/internal/token"
+	"github.com/readdress/readdress/internal/text/token"
 )
 
 // NoTimeout turns a timeout off, whatever the proxy's default is.

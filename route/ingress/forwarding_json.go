@@ -8,7 +8,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/readdress/readdress/internal/jsonread"
+	"github.com/readdress/readdress/internal/decode/jsonread"
 )
 
 // A duration is written like "1m30s", or as "none" for NoTimeout.

@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/readdress/readdress/internal/ingress/variable"
-	"github.com/readdress/readdress/internal/token"
+	"github.com/readdress/readdress/internal/text/token"
+	"github.com/readdress/readdress/route/ingress/internal/variable"
 )
 
 // A HeaderTemplate adds a header whose value depends on the request. To replace a

@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/readdress/readdress/internal/jsonread"
+	"github.com/readdress/readdress/internal/decode/jsonread"
 )
 
 // An Ingress holds the routing fields of a networking.k8s.io/v1 Ingress. Decode

@@ -2,7 +2,7 @@ package ingress
 
 import "github.com/readdress/readdress/internal/inspect"
 
-// An inspector implements the functions of internal/inspect/iningress, which documents them.
+// An inspector implements the functions of route/ingress/internal/iningress, which documents them.
 type inspector struct{}
 
 func init() { inspect.Register(inspector{}) }

@@ -9,8 +9,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/readdress/readdress/internal/cause"
-	"github.com/readdress/readdress/internal/hostname"
+	"github.com/readdress/readdress/internal/faults/cause"
+	"github.com/readdress/readdress/internal/text/hostname"
 )
 
 // A PathRule is one path of an Ingress with its host and its backend.

@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/readdress/readdress/internal/ingress/authurl"
 	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route/ingress/internal/authurl"
 	"github.com/readdress/readdress/route/ingress/policy"
 )
 

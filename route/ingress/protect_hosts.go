@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/hostname"
 	"github.com/readdress/readdress/internal/ingress/controllers"
+	"github.com/readdress/readdress/internal/text/hostname"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress/internal/overlap"
 	"github.com/readdress/readdress/route/ingress/policy"

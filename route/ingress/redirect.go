@@ -11,11 +11,11 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/readdress/readdress/internal/escape"
-	"github.com/readdress/readdress/internal/hostname"
-	"github.com/readdress/readdress/internal/query"
-	"github.com/readdress/readdress/internal/regex"
-	"github.com/readdress/readdress/internal/slip"
+	"github.com/readdress/readdress/internal/match/regex"
+	"github.com/readdress/readdress/internal/match/slip"
+	"github.com/readdress/readdress/internal/text/escape"
+	"github.com/readdress/readdress/internal/text/hostname"
+	"github.com/readdress/readdress/internal/text/query"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress/internal/sizes"
 )

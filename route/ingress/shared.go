@@ -6,7 +6,7 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/readdress/readdress/internal/cause"
+	"github.com/readdress/readdress/internal/faults/cause"
 	"github.com/readdress/readdress/route"
 )
 

@@ -16,8 +16,8 @@ import (
 	"errors"
 	"net/http"
 
-	"github.com/readdress/readdress/internal/httpcopy"
-	"github.com/readdress/readdress/internal/notes"
+	"github.com/readdress/readdress/internal/serve/httpcopy"
+	"github.com/readdress/readdress/internal/serve/notes"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritehttp"
 	"github.com/readdress/readdress/route"

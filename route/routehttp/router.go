@@ -3,9 +3,9 @@ package routehttp
 // Remembering the table that routed a request, so that its Inverse can ask where a Location leads.
 
 import (
-	"github.com/readdress/readdress/internal/httpcopy"
 	"github.com/readdress/readdress/internal/inspect"
 	"github.com/readdress/readdress/internal/inspect/inroute"
+	"github.com/readdress/readdress/internal/serve/httpcopy"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 )

@@ -18,7 +18,7 @@ import (
 	"strings"
 
 	"github.com/readdress/readdress/internal/inspect/inroute"
-	"github.com/readdress/readdress/internal/token"
+	"github.com/readdress/readdress/internal/text/token"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 )

@@ -14,7 +14,7 @@ import (
 	"strings"
 
 	"github.com/readdress/readdress/internal/inspect/inroute"
-	"github.com/readdress/readdress/internal/nilcheck"
+	"github.com/readdress/readdress/internal/serve/nilcheck"
 	"github.com/readdress/readdress/route"
 )
 

@@ -13,8 +13,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/escape"
 	"github.com/readdress/readdress/internal/inspect/inroute"
+	"github.com/readdress/readdress/internal/text/escape"
 	"github.com/readdress/readdress/route"
 )
 

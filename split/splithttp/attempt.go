@@ -12,8 +12,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/readdress/readdress/internal/httpcopy"
-	"github.com/readdress/readdress/internal/notes"
+	"github.com/readdress/readdress/internal/serve/httpcopy"
+	"github.com/readdress/readdress/internal/serve/notes"
 	"github.com/readdress/readdress/rewrite"
 )
 

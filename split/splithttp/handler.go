@@ -15,9 +15,9 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/readdress/readdress/internal/httpedit"
 	"github.com/readdress/readdress/internal/inspect/insplit"
-	"github.com/readdress/readdress/internal/notes"
+	"github.com/readdress/readdress/internal/serve/httpedit"
+	"github.com/readdress/readdress/internal/serve/notes"
 	"github.com/readdress/readdress/split"
 )
 

@@ -4,7 +4,7 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/readdress/readdress/internal/document"
+	"github.com/readdress/readdress/internal/decode/document"
 )
 
 // A Document is an object as its file has it.

@@ -3,7 +3,7 @@ package inroute
 
 import (
 	"github.com/readdress/readdress/internal/inspect"
-	"github.com/readdress/readdress/internal/token"
+	"github.com/readdress/readdress/internal/text/token"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 )

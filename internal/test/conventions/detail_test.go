@@ -31,7 +31,7 @@ func TestNothingReadsDetail(t *testing.T) {
 	}
 	for _, f := range files {
 		if how := readsDetail(f.ast); how != "" && f.name != rewording {
-			t.Errorf("%s %s a Detail: give the problem a field, or an Err from internal/cause", f.name, how)
+			t.Errorf("%s %s a Detail: give the problem a field, or an Err from internal/faults/cause", f.name, how)
 		}
 	}
 }

@@ -28,169 +28,129 @@ var effects = []string{"log/...", "net", "net/http/...", "os/...", "syscall/..."
 // effectsButTime is for packages that handle timestamps as data.
 var effectsButTime = []string{"log/...", "net", "net/http/...", "os/...", "syscall/..."}
 
+// The folders of internal, which the map in docs/architecture.md describes.
+const (
+	textFolder    = "internal/text/..."
+	faultsFolder  = "internal/faults/..."
+	matchFolder   = "internal/match/..."
+	decodeFolder  = "internal/decode/..."
+	serveFolder   = "internal/serve/..."
+	inspectFolder = "internal/inspect/..."
+	ingressFolder = "internal/ingress/..."
+	testFolder    = "internal/test/..."
+	cmdFolder     = "internal/cmd/..."
+)
+
+// coreFoldersAnd returns the folders of internal that a core package may use, and the given packages.
+func coreFoldersAnd(others ...string) []string {
+	return append(others, textFolder, faultsFolder, matchFolder, decodeFolder, inspectFolder)
+}
+
+// adapterFoldersAnd is coreFoldersAnd for the library's adapters for net/http.
+func adapterFoldersAnd(others ...string) []string {
+	return append(coreFoldersAnd(others...), serveFolder)
+}
+
+// gatewayFoldersAnd is coreFoldersAnd for the packages below route/ingress.
+func gatewayFoldersAnd(others ...string) []string {
+	return append(coreFoldersAnd(others...), ingressFolder)
+}
+
 // The first row that is about a package decides.
 var importRules = []importRule{
 	{
 		pkg: ".",
 		fix: "the root package is documentation: move the code to the package that answers its question",
 	},
+
+	// The folders of internal.
 	{
-		pkg:      "internal/cmd/...",
+		pkg:      textFolder,
+		module:   []string{textFolder},
+		external: []string{"golang.org/x/net/idna", "golang.org/x/text/..."},
+		deny:     effects,
+		fix:      "these packages only work on strings: pass in what they need",
+	},
+	{
+		pkg:  faultsFolder,
+		deny: effects,
+		fix:  "any package may report a fault, so these import no other: pass in what they need",
+	},
+	{
+		pkg:    matchFolder,
+		module: []string{matchFolder, textFolder, faultsFolder},
+		deny:   effects,
+		fix:    "these packages only analyse and run patterns: pass in what they need",
+	},
+	{
+		pkg:      decodeFolder,
+		module:   []string{decodeFolder, matchFolder, textFolder, faultsFolder},
+		external: []string{"go.yaml.in/yaml/v3"},
+		deny:     effects,
+		fix:      "these packages only parse bytes: let the caller open files and interpret values",
+	},
+	{
+		pkg:    serveFolder,
+		module: []string{serveFolder, textFolder, "rewrite"},
+		deny:   []string{"log/...", "os/..."},
+		fix:    "these packages know no adapter and report nothing: leave that to the adapter that calls them",
+	},
+	{
+		pkg:    inspectFolder,
+		module: []string{inspectFolder, matchFolder, textFolder, "rewrite", "rewrite/redirect", "route"},
+		deny:   effects,
+		fix:    "these packages only give types to the library's inspectors: put the code into the owner of the state",
+	},
+	{
+		pkg:    ingressFolder,
+		module: gatewayFoldersAnd("rewrite", "route/ingress", "route/ingress/dialects", "route/ingress/site"),
+		deny:   effects,
+		fix:    "these packages are pure, and know the gateway only to inspect it: pass in what they need",
+	},
+	{
+		pkg:    testFolder,
+		module: []string{testFolder, "rewrite/..."},
+		fix:    "tests of any package and module may use these helpers: pass in what they need, or keep the code beside its test",
+	},
+	{
+		pkg:      cmdFolder,
 		module:   []string{"..."},
 		external: []string{"..."},
 	},
-	{
-		pkg:    "internal/test/cost",
-		module: []string{"internal/test/optin"},
-		fix:    "a test helper uses the standard library only: pass in what it needs",
-	},
-	{
-		pkg:    "internal/test/live",
-		module: []string{"internal/test/optin"},
-		fix:    "a test helper uses the standard library only: pass in what it needs",
-	},
-	{
-		pkg:    "internal/test/optin",
-		module: []string{"internal/test/testsize"},
-		fix:    "a test helper uses the standard library only: pass in what it needs",
-	},
-	{
-		pkg: "internal/test/testsize",
-		fix: "a test helper uses the standard library only: pass in what it needs",
-	},
-	{
-		pkg: "internal/test/testseed",
-		fix: "a test helper uses the standard library only: pass in what it needs",
-	},
-	{
-		pkg: "internal/test/golden",
-		fix: "a test helper uses the standard library only: pass in what it needs",
-	},
-	{
-		pkg:    "internal/test/mounttest",
-		module: []string{"internal/test/tempdir", "rewrite", "rewrite/rewritehttp"},
-		fix:    "this test helper compares any handler: keep frameworks in examples/routers",
-	},
-	{
-		pkg:    "internal/test/traffictest",
-		module: []string{"internal/test/live"},
-		fix:    "this test helper only sends traffic: build the proxy in the test that calls it",
-	},
-	{
-		pkg: "internal/test/repo",
-		fix: "a test helper uses the standard library only: pass in what it needs",
-	},
-	{
-		pkg: "internal/test/tempdir",
-		fix: "a test helper uses the standard library only: pass in what it needs",
-	},
-	{
-		pkg:    "internal/test/testurl",
-		module: []string{"rewrite", "rewrite/rewritetest"},
-		fix:    "this test helper only generates URLs: put the test into the package that it is about",
-	},
-	{
-		pkg: "internal/test/guardtest",
-		fix: "a test helper uses the standard library only: pass in what it needs",
-	},
-	{
-		pkg:    "internal/test/everyop",
-		module: []string{"rewrite"},
-		fix:    "this test helper only lists actions: put the test into the package that it is about",
-	},
-	{
-		pkg:    "internal/test/stored",
-		module: []string{"rewrite"},
-		fix:    "this test helper only compares samples with their meanings: pass in the reader of the format",
-	},
-	{
-		pkg: "internal/quoted",
-		fix: "quoting uses the standard library only: pass in what it needs",
-	},
-	{
-		pkg:      "internal/document",
-		module:   []string{"internal/..."},
-		external: []string{"go.yaml.in/yaml/v3"},
-		deny:     effects,
-		fix:      "this package only parses bytes: open files and interpret objects in route/ingress/manifests",
-	},
-	{
-		pkg:    "internal/httpcopy",
-		module: []string{"rewrite", "internal/escape"},
-		deny:   []string{"log/...", "os/..."},
-		fix:    "this package only copies requests: leave the rest to rewritehttp and routehttp",
-	},
-	{
-		pkg:    "internal/notes",
-		module: []string{"rewrite", "internal/httpcopy"},
-		deny:   []string{"log/...", "os/..."},
-		fix:    "this package only keeps notes: report them in observehttp",
-	},
-	{
-		pkg:    "observehttp",
-		module: []string{"internal/httpcopy", "internal/httpedit", "internal/inspect/inrewrite", "internal/nilcheck", "internal/notes", "rewrite"},
-		fix:    "observehttp knows no handler: let that leave a note through internal/notes",
-	},
-	{
-		pkg:    "internal/httpedit",
-		module: []string{"internal/vary"},
-		deny:   []string{"log/...", "os/..."},
-		fix:    "this package only calls an Editor in time: decide on the header in the package that serves it",
-	},
-	{
-		pkg:    "internal/inspect",
-		module: []string{"internal/automata", "internal/hostname", "internal/regex"},
-		deny:   effects,
-		fix:    "rewrite imports this package: name public types in the packages below it",
-	},
-	{
-		pkg:    "internal/inspect/...",
-		module: []string{"internal/inspect", "internal/token", "rewrite", "rewrite/redirect", "route", "route/ingress", "route/ingress/dialects", "route/ingress/manifests", "route/ingress/site"},
-		deny:   effects,
-		fix:    "these packages only give types to an inspector: put the code into its owner",
-	},
-	{
-		pkg:      "internal/...",
-		module:   []string{"internal/..."},
-		external: []string{"golang.org/x/net/idna", "golang.org/x/text/..."},
-		deny:     effects,
-		fix:      "an internal package is a leaf: pass in what it needs, or move the code to the one package that uses it",
-	},
+
+	// The library.
 	{
 		pkg:    "rewrite",
-		module: []string{"internal/..."},
+		module: coreFoldersAnd(),
 		deny:   effects,
 		fix:    "the engine is pure: let the caller do it, or put it in rewrite/rewritehttp if it is about net/http",
 	},
 	{
 		pkg:    "rewrite/redirect",
-		module: []string{"internal/...", "rewrite"},
+		module: coreFoldersAnd("rewrite"),
 		deny:   effects,
 		fix:    "a list of redirects only decides: let the caller write the response",
 	},
 	{
 		pkg:    "rewrite/redirect/redirecthttp",
-		module: []string{"internal/httpcopy", "internal/httpedit", "internal/inspect/inredirect", "internal/notes", "rewrite", "rewrite/redirect", "rewrite/rewritehttp"},
+		module: adapterFoldersAnd("rewrite", "rewrite/redirect", "rewrite/rewritehttp"),
 		fix:    "this adapter only writes the answer of a list: decide in rewrite/redirect",
 	},
 	{
-		pkg: "rewrite/rewritehttp",
-		module: []string{"internal/token",
-			"internal/escape", "internal/hostname", "internal/httpcopy", "internal/httpedit", "internal/inspect", "internal/inspect/inrewrite",
-			"internal/nilcheck", "internal/notes", "internal/placeholder", "internal/slip", "internal/vary", "rewrite",
-		},
-		fix: "the net/http adapter knows rewrite and the standard library only",
+		pkg:    "rewrite/rewritehttp",
+		module: adapterFoldersAnd("rewrite"),
+		fix:    "the net/http adapter knows rewrite and the standard library only",
 	},
 	{
 		pkg:      "rewrite/rewriteyaml",
-		module:   []string{"internal/..."},
+		module:   coreFoldersAnd(),
 		external: []string{"go.yaml.in/yaml/v3"},
 		deny:     effectsButTime,
 		fix:      "rewriteyaml knows no public package: let a type's UnmarshalYAML tell it more through a yamlread.Outline",
 	},
 	{
 		pkg:    "rewrite/rewritetest",
-		module: []string{"internal/hostname", "internal/inspect/inrewrite", "rewrite", "rewrite/rewritehttp"},
+		module: coreFoldersAnd("rewrite", "rewrite/rewritehttp"),
 		fix:    "users import rewritetest into their tests, so it brings no dependency: generators for gopter go in rewritegen",
 	},
 	{
@@ -202,40 +162,64 @@ var importRules = []importRule{
 	},
 	{
 		pkg:    "annotation",
-		module: []string{"internal/...", "rewrite"},
+		module: coreFoldersAnd("rewrite"),
 		deny:   effects,
 		fix:    "annotation makes rules of text and knows nothing of routes: a dialect brings the two together",
 	},
 	{
 		pkg:    "route",
-		module: []string{"internal/...", "rewrite"},
+		module: coreFoldersAnd("rewrite"),
 		deny:   append([]string{"encoding/json"}, effects...),
 		fix:    "the table is pure and knows rewrite only: let the caller do it, or put it in route/ingress",
 	},
 	{
 		pkg:    "route/routehttp",
-		module: []string{"internal/escape", "internal/httpcopy", "internal/httpedit", "internal/inspect", "internal/inspect/inroute", "internal/nilcheck", "internal/notes", "internal/token", "rewrite", "rewrite/rewritehttp", "route"},
+		module: adapterFoldersAnd("rewrite", "rewrite/rewritehttp", "route"),
 		deny:   []string{"log/...", "os/..."},
 		fix:    "routehttp only routes and rewrites a request: leave picking, proxying and logging to the caller",
 	},
 	{
+		pkg:    "split",
+		module: coreFoldersAnd(),
+		deny:   effects,
+		fix:    "the picker is pure: pass in what it needs",
+	},
+	{
+		pkg:    "split/splithttp",
+		module: adapterFoldersAnd("rewrite", "split"),
+		fix:    "a pool serves any httputil.ReverseProxy: let the caller make the proxies",
+	},
+	{
+		pkg:    "visibility",
+		module: coreFoldersAnd(),
+		deny:   effectsButTime,
+		fix:    "visibility is pure and knows no sibling: pass in what it needs",
+	},
+	{
+		pkg:    "observehttp",
+		module: adapterFoldersAnd("rewrite"),
+		fix:    "observehttp knows no handler: let that leave a note through internal/serve/notes",
+	},
+
+	// The gateway.
+	{
 		pkg: "route/ingress/analysis",
-		module: []string{
-			"internal/...", "rewrite", "route", "route/ingress", "route/ingress/policy", "route/ingress/site",
-			"route/ingress/internal/advice", "route/ingress/internal/overlap",
-		},
+		module: gatewayFoldersAnd(
+			"rewrite", "route", "route/ingress", "route/ingress/policy", "route/ingress/site",
+			"route/ingress/internal/advice", "route/ingress/internal/overlap", "route/ingress/internal/regular",
+		),
 		deny: effects,
 		fix:  "the analysis is pure and knows no dialect: let the caller pass it in through Options",
 	},
 	{
 		pkg:    "route/ingress",
-		module: []string{"internal/...", "rewrite", "route", "route/ingress/policy", "route/ingress/internal/..."},
+		module: gatewayFoldersAnd("rewrite", "route", "route/ingress/policy", "route/ingress/internal/..."),
 		deny:   effectsButTime,
 		fix:    "route/ingress is shared by all dialects: move what only one needs into its package",
 	},
 	{
 		pkg:    "route/ingress/policy",
-		module: []string{"internal/..."},
+		module: gatewayFoldersAnd("route/ingress/internal/authurl"),
 		deny:   effects,
 		fix:    "a policy is data: read it in a dialect, and enforce it in route/ingress/guard",
 	},
@@ -246,88 +230,77 @@ var importRules = []importRule{
 	},
 	{
 		pkg:    "route/ingress/internal/vector",
-		module: []string{"rewrite", "route", "route/ingress", "internal/...", "route/ingress/internal/..."},
+		module: gatewayFoldersAnd("rewrite", "route", "route/ingress", "route/ingress/internal/..."),
 		fix:    "the runner of test cases is shared by all dialects: pass the dialect in",
 	},
 	{
 		pkg:    "route/ingress/internal/dialecttest",
-		module: []string{"route/ingress", "internal/...", "route/ingress/internal/..."},
+		module: gatewayFoldersAnd(testFolder, "route/ingress", "route/ingress/internal/..."),
 		fix:    "the checks of tables are shared by all dialects: pass the table in",
 	},
 	{
+		pkg:    "route/ingress/internal/inmanifests",
+		module: []string{inspectFolder, "route/ingress", "route/ingress/manifests"},
+		deny:   effects,
+		fix:    "this package only gives types to an inspector: put the code into route/ingress/manifests",
+	},
+	{
 		pkg: "route/ingress/manifests/...",
-		module: []string{
-			"internal/...", "rewrite", "route/ingress", "route/ingress/internal/...",
-			"route", "route/ingress/policy", "route/ingress/manifests/...", "route/ingress/contour", "route/ingress/endpoints", "route/ingress/gateway",
-		},
+		module: gatewayFoldersAnd(
+			"rewrite", "route", "route/ingress", "route/ingress/internal/...", "route/ingress/policy",
+			"route/ingress/manifests/...", "route/ingress/contour", "route/ingress/endpoints", "route/ingress/gateway",
+		),
 		external: []string{"go.yaml.in/yaml/v3"},
 		deny:     []string{"log/...", "net", "net/http/..."},
 		fix:      "manifests reads files into objects: leave translating and serving them to the caller",
 	},
 	{
 		pkg: "route/ingress/site",
-		module: []string{
-			"internal/automata", "internal/cause", "internal/hostname", "internal/inspect", "internal/inspect/iningress", "internal/inspect/inrewrite",
-			"internal/ingress/networks", "internal/regex", "internal/slip", "internal/token", "internal/ingress/variable",
+		module: gatewayFoldersAnd(
 			"rewrite", "route", "route/ingress", "route/ingress/policy", "split",
 			"route/ingress/internal/advice", "route/ingress/internal/browser", "route/ingress/internal/enforcers", "route/ingress/internal/judge",
-			"route/ingress/internal/overlap", "route/ingress/internal/spelling",
-		},
+			"route/ingress/internal/overlap", "route/ingress/internal/spelling", "route/ingress/internal/variable",
+		),
 		deny: effects,
 		fix:  "site only decides: put I/O in route/ingress/sitehttp, and let the caller choose the dialects",
 	},
 	{
 		pkg: "route/ingress/sitehttp",
-		module: []string{
-			"internal/...", "rewrite", "rewrite/rewritehttp", "route", "route/ingress", "route/ingress/policy", "route/ingress/site", "split",
-			"route/ingress/internal/enforcers", "route/ingress/internal/overlap",
-		},
+		module: gatewayFoldersAnd(
+			serveFolder, "rewrite", "rewrite/rewritehttp", "route", "route/ingress", "route/ingress/policy", "route/ingress/site", "split",
+			"route/ingress/internal/enforcers", "route/ingress/internal/overlap", "route/ingress/internal/variable",
+		),
 		external: []string{"golang.org/x/net/http/httpguts", "golang.org/x/net/http2"},
 		deny:     []string{"log/..."},
 		fix:      "sitehttp serves any Site and logs nothing: let the caller choose the dialects, and report through Options.Done",
 	},
 	{
 		pkg:    "route/ingress/dialects",
-		module: []string{"internal/ingress/controllers", "internal/inspect", "internal/inspect/iningress", "internal/inspect/inmanifests", "internal/inspect/insite", "internal/hostname", "rewrite", "route", "route/ingress/..."},
+		module: gatewayFoldersAnd("rewrite", "route", "route/ingress/..."),
 		deny:   append([]string{"route/ingress/sitehttp"}, effectsButTime...),
 		fix:    "dialects only translates objects: leave reading and serving them to the caller",
 	},
 	{
 		pkg:      "route/ingress/guard",
-		module:   []string{"internal/...", "rewrite", "route", "route/ingress/..."},
+		module:   gatewayFoldersAnd("rewrite", "route", "route/ingress/..."),
 		external: []string{"golang.org/x/crypto/bcrypt"},
 		deny:     []string{"log/...", "os/...", "route/ingress/manifests/...", "route/ingress/internal/dialect"},
 		fix:      "guard gets policies from the dialects, and Secrets and connections from its caller: add a policy or an option",
 	},
 	{
 		pkg:    "route/ingress/bfe",
-		module: []string{"annotation", "internal/...", "rewrite", "route", "route/ingress", "route/ingress/internal/..."},
+		module: gatewayFoldersAnd("annotation", "rewrite", "route", "route/ingress", "route/ingress/internal/..."),
 		deny:   effectsButTime,
 		fix:    "dialects do no I/O and do not import each other: move shared code to route/ingress/internal",
 	},
 	{
 		pkg:    "route/ingress/...",
-		module: []string{"internal/...", "rewrite", "route", "route/ingress", "route/ingress/policy", "route/ingress/internal/..."},
+		module: gatewayFoldersAnd("rewrite", "route", "route/ingress", "route/ingress/policy", "route/ingress/internal/..."),
 		deny:   effectsButTime,
 		fix:    "dialects do no I/O and do not import each other: move shared code to route/ingress/internal",
 	},
-	{
-		pkg:    "split/splithttp",
-		module: []string{"internal/...", "rewrite", "split"},
-		fix:    "a pool serves any httputil.ReverseProxy: let the caller make the proxies",
-	},
-	{
-		pkg:    "split",
-		module: []string{"internal/..."},
-		deny:   effects,
-		fix:    "the picker is pure: pass in what it needs",
-	},
-	{
-		pkg:    "visibility",
-		module: []string{"internal/..."},
-		deny:   effectsButTime,
-		fix:    "visibility is pure and knows no sibling: pass in what it needs",
-	},
+
+	// The programs.
 	{
 		pkg:      "cmd/...",
 		module:   []string{"..."},
@@ -364,30 +337,43 @@ func TestImportDirection(t *testing.T) {
 	}
 }
 
-// The core packages are all that a user of the library has to read.
-func TestCoreImportsNothingOfIngressOrTests(t *testing.T) {
+// libraryWithoutYAML is the core packages and their adapters, apart from rewriteyaml.
+var libraryWithoutYAML = []string{
+	"./rewrite", "./rewrite/redirect/...", "./rewrite/rewritehttp", "./rewrite/rewritetest/...",
+	"./annotation", "./route", "./route/routehttp", "./split/...", "./visibility", "./observehttp",
+}
+
+// linkedBy returns the packages that match the patterns, and all that those import, directly or not.
+func linkedBy(t *testing.T, patterns ...string) (paths []string) {
+	t.Helper()
 	repo.Enter(t)
-	core := []string{"./rewrite/...", "./annotation", "./route", "./route/routehttp", "./split/...", "./visibility"}
-	out, err := exec.Command("go", append([]string{"list", "-deps"}, core...)...).Output()
+	out, err := exec.Command("go", append([]string{"list", "-deps"}, patterns...)...).Output()
 	if err != nil {
-		t.Fatal(err)
+		t.Fatal(repo.WithStderr(err))
 	}
 	for path := range strings.FieldsSeq(string(out)) {
-		if matchesAny([]string{"route/ingress/...", "cmd/...", "internal/ingress/...", "internal/test/..."}, relative(path)) {
-			t.Errorf("a core package depends on %s: move what it needs to a folder directly below internal", path)
+		paths = append(paths, relative(path))
+	}
+	return paths
+}
+
+// A user of the library has to read six folders of internal, and they have nothing else.
+func TestTheLibraryLinksExactlyItsFoldersOfInternal(t *testing.T) {
+	linked := linkedBy(t, append([]string{"./rewrite/rewriteyaml"}, libraryWithoutYAML...)...)
+	for _, p := range packages(t) {
+		isLinked := slices.Contains(linked, p.rel)
+		if !isLinked && matchesAny(adapterFoldersAnd(), p.rel) {
+			t.Errorf("the library does not use %s: move it to route/ingress/internal, to the tool, or to internal/ingress if both use it", p.rel)
+		}
+		if isLinked && matchesAny([]string{"route/ingress/...", "cmd/...", ingressFolder, testFolder, cmdFolder}, p.rel) {
+			t.Errorf("the library depends on %s: move what it needs to one of %q", p.rel, adapterFoldersAnd())
 		}
 	}
 }
 
-func TestTheFivePackagesDoNotLinkYAML(t *testing.T) {
-	repo.Enter(t)
-	out, err := exec.Command("go", "list", "-deps", "./rewrite", "./rewrite/rewritehttp", "./rewrite/redirect/...",
-		"./annotation", "./route", "./route/routehttp", "./split/...", "./visibility").Output()
-	if err != nil {
-		t.Fatal(err)
-	}
-	if strings.Contains(string(out), "go.yaml.in") {
-		t.Error("a core package depends on yaml: keep that in rewrite/rewriteyaml and internal/document")
+func TestOnlyRewriteYAMLLinksYAML(t *testing.T) {
+	if slices.Contains(linkedBy(t, libraryWithoutYAML...), "go.yaml.in/yaml/v3") {
+		t.Error("a core package or an adapter depends on yaml: keep that in rewrite/rewriteyaml and internal/decode/document")
 	}
 }
 
@@ -423,18 +409,18 @@ func TestImportRuleAllows(t *testing.T) {
 		deny:     []string{"net", "net/http/...", "internal/secret"},
 	}
 	for path, want := range map[string]bool{
-		"strings":                           true,
-		"net/netip":                         true,
-		"net":                               false,
-		"net/http":                          false,
-		"net/http/httptest":                 false,
-		"golang.org/x/net/idna":             true,
-		"golang.org/x/net/http2":            false,
-		repo.Module + "/rewrite":            true,
-		repo.Module + "/rewrite/rewritehtt": false,
-		repo.Module + "/internal/escape":    true,
-		repo.Module + "/internal/secret":    false,
-		repo.Module:                         false,
+		"strings":                             true,
+		"net/netip":                           true,
+		"net":                                 false,
+		"net/http":                            false,
+		"net/http/httptest":                   false,
+		"golang.org/x/net/idna":               true,
+		"golang.org/x/net/http2":              false,
+		repo.Module + "/rewrite":              true,
+		repo.Module + "/rewrite/rewritehtt":   false,
+		repo.Module + "/internal/text/escape": true,
+		repo.Module + "/internal/secret":      false,
+		repo.Module:                           false,
 	} {
 		if got := rule.allows(path); got != want {
 			t.Errorf("allows(%q) = %v, want %v", path, got, want)

@@ -9,6 +9,7 @@ import (
 	"net/http/httptest"
 	"net/http/httputil"
 	"net/url"
+	"os"
 	"regexp"
 	"strconv"
 	"strings"
@@ -53,6 +54,22 @@ func TestArchitectureRewritesAsItSays(t *testing.T) {
 	_, err = program.Apply(rewrite.AfterLocation, &u, nil)
 	assert.ErrorIs(t, err, rewrite.ErrDotSegment)
 	assert.Equal(t, "/api/...json", u.Path)
+}
+
+func TestArchitectureMapsEachFolderOfInternal(t *testing.T) {
+	var mapped, folders []string
+	row := regexp.MustCompile(`(?m)^\| \[(\w+)\]\(\.\./internal/`)
+	for _, match := range row.FindAllStringSubmatch(repo.Read(t, "docs/architecture.md"), -1) {
+		mapped = append(mapped, match[1])
+	}
+	entries, err := os.ReadDir("internal")
+	require.NoError(t, err)
+	for _, entry := range entries {
+		if entry.IsDir() {
+			folders = append(folders, entry.Name())
+		}
+	}
+	assert.ElementsMatch(t, folders, mapped)
 }
 
 // alwaysOK is a backend that answers every request with 200.

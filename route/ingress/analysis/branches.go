@@ -7,11 +7,11 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/readdress/readdress/internal/automata/regular"
-	"github.com/readdress/readdress/internal/escape"
-	"github.com/readdress/readdress/internal/hostname"
 	"github.com/readdress/readdress/internal/inspect"
+	"github.com/readdress/readdress/internal/text/escape"
+	"github.com/readdress/readdress/internal/text/hostname"
 	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route/ingress/internal/regular"
 )
 
 // This file runs rewrite rules on whole sets of URLs, so that rewrites.go can prove that two configurations

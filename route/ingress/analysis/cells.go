@@ -8,12 +8,12 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/readdress/readdress/internal/automata/regular"
-	"github.com/readdress/readdress/internal/inspect/insite"
-	"github.com/readdress/readdress/internal/pathtemplate"
-	"github.com/readdress/readdress/internal/regex"
+	"github.com/readdress/readdress/internal/ingress/insite"
+	"github.com/readdress/readdress/internal/match/pathtemplate"
+	"github.com/readdress/readdress/internal/match/regex"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
+	"github.com/readdress/readdress/route/ingress/internal/regular"
 	"github.com/readdress/readdress/route/ingress/site"
 )
 

@@ -8,9 +8,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/escape"
-	"github.com/readdress/readdress/internal/hostname"
-	"github.com/readdress/readdress/internal/regex"
+	"github.com/readdress/readdress/internal/match/regex"
+	"github.com/readdress/readdress/internal/text/escape"
+	"github.com/readdress/readdress/internal/text/hostname"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/site"

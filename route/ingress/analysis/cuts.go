@@ -7,8 +7,8 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/readdress/readdress/internal/automata/regular"
 	"github.com/readdress/readdress/internal/inspect"
+	"github.com/readdress/readdress/route/ingress/internal/regular"
 )
 
 // A cutter is a step that refuses such paths.

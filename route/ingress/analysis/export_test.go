@@ -3,8 +3,8 @@ package analysis
 import (
 	"testing"
 
+	"github.com/readdress/readdress/internal/ingress/insite"
 	"github.com/readdress/readdress/internal/inspect"
-	"github.com/readdress/readdress/internal/inspect/insite"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress/site"
 )

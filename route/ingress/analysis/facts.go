@@ -7,9 +7,9 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/readdress/readdress/internal/escape"
-	"github.com/readdress/readdress/internal/hostname"
-	"github.com/readdress/readdress/internal/query"
+	"github.com/readdress/readdress/internal/text/escape"
+	"github.com/readdress/readdress/internal/text/hostname"
+	"github.com/readdress/readdress/internal/text/query"
 )
 
 // This file keeps track of what the tests of rules have revealed about a request's host and query.

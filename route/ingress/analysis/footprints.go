@@ -6,8 +6,8 @@ import (
 	"sort"
 	"strings"
 
-	"github.com/readdress/readdress/internal/automata/regular"
 	"github.com/readdress/readdress/internal/inspect"
+	"github.com/readdress/readdress/route/ingress/internal/regular"
 )
 
 // This file finds the rules or routes of a long list that can match the same URL, without comparing

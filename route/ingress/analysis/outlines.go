@@ -4,7 +4,7 @@ import (
 	"strings"
 
 	"github.com/readdress/readdress/internal/inspect"
-	"github.com/readdress/readdress/internal/regex"
+	"github.com/readdress/readdress/internal/match/regex"
 )
 
 // This file tells by their outlines which rules or routes can match the same path.

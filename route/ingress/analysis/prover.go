@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/automata/regular"
-	"github.com/readdress/readdress/internal/escape"
+	"github.com/readdress/readdress/internal/text/escape"
+	"github.com/readdress/readdress/route/ingress/internal/regular"
 	"github.com/readdress/readdress/route/ingress/site"
 )
 

@@ -9,14 +9,14 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/readdress/readdress/internal/automata/regular"
-	"github.com/readdress/readdress/internal/hostname"
 	"github.com/readdress/readdress/internal/ingress/urlparts"
 	"github.com/readdress/readdress/internal/inspect"
-	"github.com/readdress/readdress/internal/regex"
+	"github.com/readdress/readdress/internal/match/regex"
+	"github.com/readdress/readdress/internal/text/hostname"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/internal/advice"
+	"github.com/readdress/readdress/route/ingress/internal/regular"
 	"github.com/readdress/readdress/route/ingress/site"
 )
 

@@ -3,8 +3,8 @@ package analysis
 import (
 	"slices"
 
-	"github.com/readdress/readdress/internal/automata/regular"
 	"github.com/readdress/readdress/internal/inspect"
+	"github.com/readdress/readdress/route/ingress/internal/regular"
 )
 
 // This file decides whether two branches (sets of URLs with what a chain of rules makes of them; see

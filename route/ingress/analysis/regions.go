@@ -7,13 +7,13 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/automata/regular"
-	"github.com/readdress/readdress/internal/escape"
 	"github.com/readdress/readdress/internal/inspect"
-	"github.com/readdress/readdress/internal/pathtemplate"
-	"github.com/readdress/readdress/internal/regex"
+	"github.com/readdress/readdress/internal/match/pathtemplate"
+	"github.com/readdress/readdress/internal/match/regex"
+	"github.com/readdress/readdress/internal/text/escape"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
+	"github.com/readdress/readdress/route/ingress/internal/regular"
 )
 
 // This file divides the paths of a host with a long list of routes. One automaton for all of them

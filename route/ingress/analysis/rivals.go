@@ -6,8 +6,8 @@ import (
 	"slices"
 	"sort"
 
-	"github.com/readdress/readdress/internal/automata/regular"
 	"github.com/readdress/readdress/internal/inspect"
+	"github.com/readdress/readdress/route/ingress/internal/regular"
 )
 
 // This file finds out where two versions of a list of Last rules can choose different rules.

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/readdress/readdress/internal/inspect"
-	"github.com/readdress/readdress/internal/query"
+	"github.com/readdress/readdress/internal/text/query"
 )
 
 // This file divides a branch by what a rule asks of the host and the query.

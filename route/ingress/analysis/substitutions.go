@@ -7,10 +7,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/automata/regular"
-	"github.com/readdress/readdress/internal/escape"
 	"github.com/readdress/readdress/internal/inspect"
-	"github.com/readdress/readdress/internal/regex"
+	"github.com/readdress/readdress/internal/match/regex"
+	"github.com/readdress/readdress/internal/text/escape"
+	"github.com/readdress/readdress/route/ingress/internal/regular"
 )
 
 // This file follows a substitution, a step that replaces the path by an expression and a template, on a whole

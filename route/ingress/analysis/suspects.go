@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"strings"
 
-	"github.com/readdress/readdress/internal/hostname"
 	"github.com/readdress/readdress/internal/inspect"
-	"github.com/readdress/readdress/internal/regex"
+	"github.com/readdress/readdress/internal/match/regex"
+	"github.com/readdress/readdress/internal/text/hostname"
 	"github.com/readdress/readdress/rewrite"
 )
 

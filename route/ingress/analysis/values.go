@@ -6,9 +6,9 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/readdress/readdress/internal/automata/regular"
-	"github.com/readdress/readdress/internal/escape"
-	"github.com/readdress/readdress/internal/query"
+	"github.com/readdress/readdress/internal/text/escape"
+	"github.com/readdress/readdress/internal/text/query"
+	"github.com/readdress/readdress/route/ingress/internal/regular"
 )
 
 // This file lets the texts of a branch refer to parts of the client's URL.

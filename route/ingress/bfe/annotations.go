@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/readdress/readdress/annotation"
-	"github.com/readdress/readdress/internal/token"
+	"github.com/readdress/readdress/internal/text/token"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"

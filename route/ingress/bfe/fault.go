@@ -3,7 +3,7 @@ package bfe
 import (
 	"fmt"
 
-	"github.com/readdress/readdress/internal/quoted"
+	"github.com/readdress/readdress/internal/faults/quoted"
 )
 
 // A fault is a mistake at a byte offset of an annotation or a condition.

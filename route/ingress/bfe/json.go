@@ -8,7 +8,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/readdress/readdress/internal/jsonread"
+	"github.com/readdress/readdress/internal/decode/jsonread"
 )
 
 // maxDepth is how deep values may nest, which is more than either format has.

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/cause"
-	"github.com/readdress/readdress/internal/regex"
+	"github.com/readdress/readdress/internal/faults/cause"
+	"github.com/readdress/readdress/internal/match/regex"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"

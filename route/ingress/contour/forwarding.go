@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/readdress/readdress/internal/jsonread"
+	"github.com/readdress/readdress/internal/decode/jsonread"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/internal/dialect"
 )

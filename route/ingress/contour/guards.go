@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/readdress/readdress/internal/jsonread"
+	"github.com/readdress/readdress/internal/decode/jsonread"
 	"github.com/readdress/readdress/route/ingress/internal/dialect"
 )
 

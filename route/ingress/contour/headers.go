@@ -7,8 +7,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/readdress/readdress/internal/hostname"
-	"github.com/readdress/readdress/internal/token"
+	"github.com/readdress/readdress/internal/text/hostname"
+	"github.com/readdress/readdress/internal/text/token"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/internal/class"

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/readdress/readdress/internal/jsonread"
+	"github.com/readdress/readdress/internal/decode/jsonread"
 )
 
 // UnmarshalJSON decodes a manifest. It replaces all of p, or on an error nothing.

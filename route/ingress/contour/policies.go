@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/cause"
-	"github.com/readdress/readdress/internal/jsonread"
+	"github.com/readdress/readdress/internal/decode/jsonread"
+	"github.com/readdress/readdress/internal/faults/cause"
 	"github.com/readdress/readdress/route/ingress/internal/class"
 	"github.com/readdress/readdress/route/ingress/internal/dialect"
 	"github.com/readdress/readdress/route/ingress/policy"

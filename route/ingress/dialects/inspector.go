@@ -8,7 +8,7 @@ import (
 	"github.com/readdress/readdress/route/ingress/site"
 )
 
-// An inspector implements the functions of internal/inspect/indialects, which documents them.
+// An inspector implements the functions of internal/ingress/indialects, which documents them.
 type inspector struct{}
 
 func init() { inspect.Register(inspector{}) }

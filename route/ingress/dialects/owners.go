@@ -17,7 +17,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/readdress/readdress/internal/hostname"
+	"github.com/readdress/readdress/internal/text/hostname"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/contour"

@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/readdress/readdress/internal/jsonread"
+	"github.com/readdress/readdress/internal/decode/jsonread"
 	"github.com/readdress/readdress/route/ingress"
 )
 

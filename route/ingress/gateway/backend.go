@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"strings"
 
-	"github.com/readdress/readdress/internal/cause"
+	"github.com/readdress/readdress/internal/faults/cause"
 	"github.com/readdress/readdress/route/ingress"
 )
 

@@ -12,8 +12,8 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/readdress/readdress/internal/cause"
-	"github.com/readdress/readdress/internal/jsonread"
+	"github.com/readdress/readdress/internal/decode/jsonread"
+	"github.com/readdress/readdress/internal/faults/cause"
 	"github.com/readdress/readdress/route/ingress"
 )
 

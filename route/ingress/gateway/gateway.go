@@ -6,7 +6,7 @@ import (
 	"encoding/json"
 	"fmt"
 
-	"github.com/readdress/readdress/internal/jsonread"
+	"github.com/readdress/readdress/internal/decode/jsonread"
 	"github.com/readdress/readdress/route/ingress/internal/dialect"
 )
 

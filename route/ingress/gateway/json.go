@@ -11,7 +11,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/readdress/readdress/internal/jsonread"
+	"github.com/readdress/readdress/internal/decode/jsonread"
 )
 
 const (

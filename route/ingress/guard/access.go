@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/readdress/readdress/internal/token"
+	"github.com/readdress/readdress/internal/text/token"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/policy"
 	"github.com/readdress/readdress/route/ingress/site"

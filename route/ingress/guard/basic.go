@@ -12,7 +12,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/cause"
+	"github.com/readdress/readdress/internal/faults/cause"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/policy"
 )

@@ -11,8 +11,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/readdress/readdress/internal/ingress/authurl"
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/authurl"
 )
 
 const (

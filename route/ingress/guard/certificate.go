@@ -20,7 +20,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/readdress/readdress/internal/hostname"
+	"github.com/readdress/readdress/internal/text/hostname"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/policy"
 	"github.com/readdress/readdress/route/ingress/site"

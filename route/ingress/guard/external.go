@@ -12,9 +12,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/readdress/readdress/internal/ingress/authurl"
-	"github.com/readdress/readdress/internal/token"
+	"github.com/readdress/readdress/internal/text/token"
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/authurl"
 	"github.com/readdress/readdress/route/ingress/policy"
 	"github.com/readdress/readdress/route/ingress/sitehttp"
 )

@@ -11,7 +11,7 @@ import (
 
 	"golang.org/x/crypto/bcrypt"
 
-	"github.com/readdress/readdress/internal/cause"
+	"github.com/readdress/readdress/internal/faults/cause"
 )
 
 var (

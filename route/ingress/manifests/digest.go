@@ -8,7 +8,7 @@ import (
 	"path"
 	"slices"
 
-	"github.com/readdress/readdress/internal/document"
+	"github.com/readdress/readdress/internal/decode/document"
 )
 
 // recordMerged notes for the tool the documents of f in which kubectl reads a << differently.

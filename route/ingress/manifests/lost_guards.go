@@ -13,18 +13,18 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/readdress/readdress/internal/cause"
-	"github.com/readdress/readdress/internal/document"
+	"github.com/readdress/readdress/internal/decode/document"
+	"github.com/readdress/readdress/internal/faults/cause"
+	"github.com/readdress/readdress/internal/faults/names"
 	"github.com/readdress/readdress/internal/ingress/controllers"
 	"github.com/readdress/readdress/internal/inspect"
-	"github.com/readdress/readdress/internal/names"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/contour"
 	"github.com/readdress/readdress/route/ingress/gateway"
 	"github.com/readdress/readdress/route/ingress/internal/dialect"
 )
 
-// An inspector implements the functions of internal/inspect/inmanifests, which documents them.
+// An inspector implements the functions of route/ingress/internal/inmanifests, which documents them.
 type inspector struct{}
 
 func init() { inspect.Register(inspector{}) }

@@ -8,9 +8,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/document"
+	"github.com/readdress/readdress/internal/decode/document"
+	"github.com/readdress/readdress/internal/faults/names"
 	"github.com/readdress/readdress/internal/ingress/controllers"
-	"github.com/readdress/readdress/internal/names"
 	"github.com/readdress/readdress/route/ingress"
 )
 

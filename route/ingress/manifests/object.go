@@ -10,9 +10,9 @@ import (
 	"reflect"
 	"strings"
 
-	"github.com/readdress/readdress/internal/document"
+	"github.com/readdress/readdress/internal/decode/document"
+	"github.com/readdress/readdress/internal/decode/jsonread"
 	"github.com/readdress/readdress/internal/ingress/survey"
-	"github.com/readdress/readdress/internal/jsonread"
 	"github.com/readdress/readdress/route/ingress"
 )
 

@@ -5,7 +5,7 @@ package manifests
 import (
 	"cmp"
 
-	"github.com/readdress/readdress/internal/document"
+	"github.com/readdress/readdress/internal/decode/document"
 	"github.com/readdress/readdress/route/ingress"
 )
 

@@ -14,7 +14,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/document"
+	"github.com/readdress/readdress/internal/decode/document"
 )
 
 // Read adds the objects in r. The name appears in positions. If r cannot be parsed,

@@ -13,7 +13,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/readdress/readdress/internal/document"
+	"github.com/readdress/readdress/internal/decode/document"
 	"github.com/readdress/readdress/internal/ingress/controllers"
 	"github.com/readdress/readdress/internal/ingress/survey"
 	"github.com/readdress/readdress/route/ingress"

@@ -18,8 +18,8 @@ import (
 	"sort"
 	"strings"
 
-	"github.com/readdress/readdress/internal/cause"
-	"github.com/readdress/readdress/internal/document"
+	"github.com/readdress/readdress/internal/decode/document"
+	"github.com/readdress/readdress/internal/faults/cause"
 	"github.com/readdress/readdress/internal/ingress/controllers"
 	"github.com/readdress/readdress/internal/ingress/survey"
 	"github.com/readdress/readdress/internal/ingress/traits"

@@ -11,9 +11,9 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/readdress/readdress/internal/escape"
 	"github.com/readdress/readdress/internal/ingress/controllers"
-	"github.com/readdress/readdress/internal/regex"
+	"github.com/readdress/readdress/internal/match/regex"
+	"github.com/readdress/readdress/internal/text/escape"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress/internal/snippet"
 )

@@ -16,9 +16,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/inspect/iningress"
-	"github.com/readdress/readdress/internal/regex"
+	"github.com/readdress/readdress/internal/match/regex"
 	"github.com/readdress/readdress/route"
+	"github.com/readdress/readdress/route/ingress/internal/iningress"
 )
 
 // longerFirst is the order in which the controller writes the paths of a host.

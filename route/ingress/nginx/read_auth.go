@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/readdress/readdress/internal/ingress/authurl"
-	"github.com/readdress/readdress/internal/token"
+	"github.com/readdress/readdress/internal/text/token"
+	"github.com/readdress/readdress/route/ingress/internal/authurl"
 	"github.com/readdress/readdress/route/ingress/internal/class"
 	"github.com/readdress/readdress/route/ingress/internal/dialect"
 	"github.com/readdress/readdress/route/ingress/internal/snippet"

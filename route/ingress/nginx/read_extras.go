@@ -13,9 +13,9 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/readdress/readdress/internal/cause"
-	"github.com/readdress/readdress/internal/hostname"
-	"github.com/readdress/readdress/internal/token"
+	"github.com/readdress/readdress/internal/faults/cause"
+	"github.com/readdress/readdress/internal/text/hostname"
+	"github.com/readdress/readdress/internal/text/token"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/internal/class"

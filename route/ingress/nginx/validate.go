@@ -5,7 +5,7 @@ package nginx
 import (
 	"strings"
 
-	"github.com/readdress/readdress/internal/quoted"
+	"github.com/readdress/readdress/internal/faults/quoted"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/internal/class"

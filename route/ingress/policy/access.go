@@ -9,7 +9,7 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/readdress/readdress/internal/token"
+	"github.com/readdress/readdress/internal/text/token"
 )
 
 // Access admits clients by their address, by a password, or by the answer of

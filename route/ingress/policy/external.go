@@ -10,8 +10,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/ingress/authurl"
-	"github.com/readdress/readdress/internal/token"
+	"github.com/readdress/readdress/internal/text/token"
+	"github.com/readdress/readdress/route/ingress/internal/authurl"
 )
 
 // ExternalAuth asks another service about each request. The service gets the

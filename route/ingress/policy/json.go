@@ -9,8 +9,8 @@ import (
 	"net/netip"
 	"slices"
 
-	"github.com/readdress/readdress/internal/jsonread"
-	"github.com/readdress/readdress/internal/names"
+	"github.com/readdress/readdress/internal/decode/jsonread"
+	"github.com/readdress/readdress/internal/faults/names"
 )
 
 // MarshalJSON writes an object whose key for the Spec is its kind, such as

@@ -8,7 +8,7 @@ import (
 	"github.com/readdress/readdress/route/ingress"
 )
 
-// An inspector implements the functions of internal/inspect/insite, which documents them.
+// An inspector implements the functions of internal/ingress/insite, which documents them.
 type inspector struct{}
 
 func init() { inspect.Register(inspector{}) }

@@ -8,9 +8,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/ingress/variable"
-	"github.com/readdress/readdress/internal/token"
+	"github.com/readdress/readdress/internal/text/token"
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/variable"
 	"github.com/readdress/readdress/route/ingress/policy"
 )
 

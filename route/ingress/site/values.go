@@ -12,12 +12,12 @@ import (
 	"strings"
 
 	"github.com/readdress/readdress/internal/ingress/networks"
-	"github.com/readdress/readdress/internal/ingress/variable"
-	"github.com/readdress/readdress/internal/token"
+	"github.com/readdress/readdress/internal/text/token"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/internal/advice"
 	"github.com/readdress/readdress/route/ingress/internal/overlap"
+	"github.com/readdress/readdress/route/ingress/internal/variable"
 	"github.com/readdress/readdress/route/ingress/policy"
 )
 

@@ -8,8 +8,8 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"github.com/readdress/readdress/internal/ingress/variable"
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/variable"
 	"github.com/readdress/readdress/split"
 )
 

@@ -6,8 +6,8 @@ import (
 	"net/http"
 	"slices"
 
-	"github.com/readdress/readdress/internal/httpedit"
-	"github.com/readdress/readdress/internal/vary"
+	"github.com/readdress/readdress/internal/serve/httpedit"
+	"github.com/readdress/readdress/internal/text/vary"
 	routing "github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress/site"
 )

@@ -8,8 +8,8 @@ import (
 
 	"golang.org/x/net/http/httpguts"
 
-	"github.com/readdress/readdress/internal/token"
-	"github.com/readdress/readdress/internal/vary"
+	"github.com/readdress/readdress/internal/text/token"
+	"github.com/readdress/readdress/internal/text/vary"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 )

@@ -10,9 +10,9 @@ import (
 	"sync"
 	"time"
 
-	"github.com/readdress/readdress/internal/ingress/variable"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/variable"
 )
 
 // A copy that would exceed one of these limits is not sent, so that a slow mirror

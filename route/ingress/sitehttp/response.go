@@ -8,8 +8,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/httpedit"
 	"github.com/readdress/readdress/internal/inspect/inrewrite"
+	"github.com/readdress/readdress/internal/serve/httpedit"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritehttp"
 	"github.com/readdress/readdress/route/ingress"

@@ -12,7 +12,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/readdress/readdress/internal/httpcopy"
+	"github.com/readdress/readdress/internal/serve/httpcopy"
 )
 
 const (

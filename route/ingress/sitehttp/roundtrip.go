@@ -16,7 +16,7 @@ import (
 
 	"golang.org/x/net/http2"
 
-	"github.com/readdress/readdress/internal/httpcopy"
+	"github.com/readdress/readdress/internal/serve/httpcopy"
 	"github.com/readdress/readdress/rewrite/rewritehttp"
 )
 

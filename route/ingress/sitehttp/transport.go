@@ -12,7 +12,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/readdress/readdress/internal/httpcopy"
+	"github.com/readdress/readdress/internal/serve/httpcopy"
 )
 
 var errHungUp = errors.New("sitehttp: the upstream closed the connection or stream without a response")

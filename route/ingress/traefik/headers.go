@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/jsonread"
-	"github.com/readdress/readdress/internal/token"
+	"github.com/readdress/readdress/internal/decode/jsonread"
+	"github.com/readdress/readdress/internal/text/token"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/internal/class"

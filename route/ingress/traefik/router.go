@@ -3,7 +3,7 @@ package traefik
 import (
 	"slices"
 
-	"github.com/readdress/readdress/internal/jsonread"
+	"github.com/readdress/readdress/internal/decode/jsonread"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"

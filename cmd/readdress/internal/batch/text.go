@@ -12,7 +12,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"github.com/readdress/readdress/internal/jsonread"
+	"github.com/readdress/readdress/internal/decode/jsonread"
 )
 
 // parseQuestion reads a line. On error it still returns the ID, if it can.

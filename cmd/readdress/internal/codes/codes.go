@@ -16,7 +16,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/readdress/readdress/internal/names"
+	"github.com/readdress/readdress/internal/faults/names"
 )
 
 var (

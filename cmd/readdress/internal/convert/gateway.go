@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"github.com/readdress/readdress/cmd/readdress/internal/diff"
-	"github.com/readdress/readdress/internal/hostname"
+	"github.com/readdress/readdress/internal/text/hostname"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/dialects"
 	"github.com/readdress/readdress/route/ingress/gateway"

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/regex"
+	"github.com/readdress/readdress/internal/match/regex"
 	"github.com/readdress/readdress/route"
 )
 

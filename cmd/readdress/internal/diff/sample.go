@@ -7,7 +7,7 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/readdress/readdress/internal/pathtemplate"
+	"github.com/readdress/readdress/internal/match/pathtemplate"
 )
 
 // maxSample is the length beyond which a sample repeats only what it has to.

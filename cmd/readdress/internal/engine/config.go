@@ -8,7 +8,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/readdress/readdress/internal/inspect/indialects"
+	"github.com/readdress/readdress/internal/ingress/indialects"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/dialects"

@@ -8,8 +8,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/readdress/readdress/internal/document"
-	"github.com/readdress/readdress/internal/slip"
+	"github.com/readdress/readdress/internal/decode/document"
+	"github.com/readdress/readdress/internal/match/slip"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/manifests"

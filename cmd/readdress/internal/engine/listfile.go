@@ -8,8 +8,8 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/readdress/readdress/internal/document"
-	"github.com/readdress/readdress/internal/yamlread"
+	"github.com/readdress/readdress/internal/decode/document"
+	"github.com/readdress/readdress/internal/decode/yamlread"
 	"github.com/readdress/readdress/route/ingress/manifests"
 )
 

@@ -10,10 +10,10 @@ import (
 	"sort"
 	"strings"
 
-	"github.com/readdress/readdress/internal/document"
+	"github.com/readdress/readdress/internal/decode/document"
+	"github.com/readdress/readdress/internal/decode/jsonread"
 	"github.com/readdress/readdress/internal/inspect/inrewrite"
-	"github.com/readdress/readdress/internal/jsonread"
-	"github.com/readdress/readdress/internal/slip"
+	"github.com/readdress/readdress/internal/match/slip"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/manifests"

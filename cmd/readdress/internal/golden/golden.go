@@ -10,8 +10,8 @@ import (
 	"strings"
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
-	"github.com/readdress/readdress/internal/document"
-	"github.com/readdress/readdress/internal/yamlread"
+	"github.com/readdress/readdress/internal/decode/document"
+	"github.com/readdress/readdress/internal/decode/yamlread"
 )
 
 // A Table is a file.

@@ -9,10 +9,10 @@ import (
 	"strings"
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
-	"github.com/readdress/readdress/internal/cause"
+	"github.com/readdress/readdress/internal/faults/cause"
+	"github.com/readdress/readdress/internal/faults/names"
 	"github.com/readdress/readdress/internal/ingress/controllers"
 	"github.com/readdress/readdress/internal/ingress/traits"
-	"github.com/readdress/readdress/internal/names"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/manifests"

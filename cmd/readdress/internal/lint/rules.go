@@ -11,7 +11,7 @@ import (
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
 	"github.com/readdress/readdress/internal/ingress/traits"
-	"github.com/readdress/readdress/internal/slip"
+	"github.com/readdress/readdress/internal/match/slip"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/manifests"
 )

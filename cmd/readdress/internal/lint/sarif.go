@@ -12,7 +12,7 @@ import (
 
 	"github.com/readdress/readdress/cmd/readdress/internal/codes"
 	"github.com/readdress/readdress/cmd/readdress/internal/term"
-	"github.com/readdress/readdress/internal/document"
+	"github.com/readdress/readdress/internal/decode/document"
 	"github.com/readdress/readdress/route/ingress/manifests"
 )
 

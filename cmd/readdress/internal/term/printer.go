@@ -12,7 +12,7 @@ import (
 
 	"golang.org/x/term"
 
-	"github.com/readdress/readdress/internal/runewidth"
+	"github.com/readdress/readdress/internal/text/runewidth"
 )
 
 // A Style is how a span looks on a terminal.

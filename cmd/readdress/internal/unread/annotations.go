@@ -5,8 +5,8 @@ package unread
 import (
 	"path"
 
+	"github.com/readdress/readdress/internal/ingress/indialects"
 	"github.com/readdress/readdress/internal/inspect"
-	"github.com/readdress/readdress/internal/inspect/indialects"
 )
 
 // isExactAnnotation reports whether routes show the whole effect of an annotation of o. That takes

@@ -10,8 +10,8 @@ import (
 	"strings"
 
 	"github.com/readdress/readdress/internal/ingress/controllers"
+	"github.com/readdress/readdress/internal/ingress/indialects"
 	"github.com/readdress/readdress/internal/ingress/survey"
-	"github.com/readdress/readdress/internal/inspect/indialects"
 )
 
 // Harmless lists kinds, as Kind or Kind.group, and annotations whose changes affect no request.

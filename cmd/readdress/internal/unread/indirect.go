@@ -8,8 +8,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/readdress/readdress/cmd/readdress/internal/mention"
 	"github.com/readdress/readdress/internal/ingress/controllers"
-	"github.com/readdress/readdress/internal/ingress/mention"
 )
 
 // isReachedIndirectly is for an object that has an effect only if something refers to it.

@@ -10,8 +10,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/readdress/readdress/cmd/readdress/internal/mention"
 	"github.com/readdress/readdress/internal/ingress/controllers"
-	"github.com/readdress/readdress/internal/ingress/mention"
 )
 
 // anywhere stands for all namespaces. An object that mentions more than maxNamespaces is taken to

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/ingress/mention"
+	"github.com/readdress/readdress/cmd/readdress/internal/mention"
 )
 
 // A section is a listener, a rule or a port, as a reference names it. An empty field stands for any.

@@ -5,7 +5,7 @@ package browser
 import (
 	"strings"
 
-	"github.com/readdress/readdress/internal/hostname"
+	"github.com/readdress/readdress/internal/text/hostname"
 	"github.com/readdress/readdress/rewrite"
 )
 

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/readdress/readdress/internal/hostname"
+	"github.com/readdress/readdress/internal/text/hostname"
 )
 
 // Hosts is a set of the canonical hosts of routes, wildcards included.

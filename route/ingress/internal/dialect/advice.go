@@ -7,7 +7,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/readdress/readdress/internal/names"
+	"github.com/readdress/readdress/internal/faults/names"
 )
 
 const (

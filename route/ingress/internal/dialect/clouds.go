@@ -7,8 +7,8 @@ import (
 	"strings"
 	"unicode"
 
+	"github.com/readdress/readdress/internal/decode/jsonread"
 	"github.com/readdress/readdress/internal/ingress/controllers"
-	"github.com/readdress/readdress/internal/jsonread"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/internal/class"

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/readdress/readdress/internal/quoted"
+	"github.com/readdress/readdress/internal/faults/quoted"
 	"github.com/readdress/readdress/route/ingress"
 )
 

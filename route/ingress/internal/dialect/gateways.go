@@ -9,8 +9,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/readdress/readdress/internal/decode/jsonread"
 	"github.com/readdress/readdress/internal/ingress/controllers"
-	"github.com/readdress/readdress/internal/jsonread"
 	"github.com/readdress/readdress/route/ingress"
 )
 

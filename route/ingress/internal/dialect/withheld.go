@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/token"
+	"github.com/readdress/readdress/internal/text/token"
 	"github.com/readdress/readdress/route/ingress"
 )
 

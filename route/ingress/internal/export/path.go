@@ -4,8 +4,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/readdress/readdress/internal/escape"
 	"github.com/readdress/readdress/internal/inspect/inrewrite"
+	"github.com/readdress/readdress/internal/text/escape"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 )

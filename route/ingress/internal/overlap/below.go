@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/pathtemplate"
-	"github.com/readdress/readdress/internal/regex"
+	"github.com/readdress/readdress/internal/match/pathtemplate"
+	"github.com/readdress/readdress/internal/match/regex"
 	"github.com/readdress/readdress/route"
 )
 

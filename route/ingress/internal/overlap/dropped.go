@@ -3,7 +3,7 @@ package overlap
 import (
 	"strings"
 
-	"github.com/readdress/readdress/internal/regex"
+	"github.com/readdress/readdress/internal/match/regex"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress/internal/sizes"
 )

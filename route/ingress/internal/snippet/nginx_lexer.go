@@ -6,7 +6,7 @@ package snippet
 import (
 	"strings"
 
-	"github.com/readdress/readdress/internal/quoted"
+	"github.com/readdress/readdress/internal/faults/quoted"
 )
 
 // A Directive is one statement of a snippet.

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/escape"
-	"github.com/readdress/readdress/internal/regex"
+	"github.com/readdress/readdress/internal/match/regex"
+	"github.com/readdress/readdress/internal/text/escape"
 )
 
 // Beginnings are the literal texts that the paths of some routes begin with. Each has an owner, such as the Service

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/pathtemplate"
+	"github.com/readdress/readdress/internal/match/pathtemplate"
 )
 
 // MixedSegments is a set of such segments. The zero value is empty.

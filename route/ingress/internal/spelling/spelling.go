@@ -12,7 +12,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/readdress/readdress/internal/escape"
+	"github.com/readdress/readdress/internal/text/escape"
 )
 
 // Reserved are the characters that a path can have both as they are and as escapes,

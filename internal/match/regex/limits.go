@@ -1,0 +1,230 @@
+package regex
+
+// How long a configured expression may be, and what it may cost.
+//
+// Expressions may come from tenants, and paths come from clients, so both loading and matching are bounded.
+// A Pricer refuses an expression that is too large, and gives any other a Price. The Price tells package
+// automata up to which length of a path a search is "covered": even if every instruction runs at every byte,
+// the search fits Limits.Budget, and so it needs no limit while it runs.
+//
+// An expression is "small" up to small.Instructions. A larger one, such as a{1000}, is accepted up to
+// Limits.Instructions, with two precautions. Its price is raised, so that fewer paths are covered. And only so
+// many such repeats may be loaded together; see maxGrowth. A user who sets Limits.Instructions, even to its
+// default, wants large expressions, and gets neither precaution.
+
+import (
+	"errors"
+	"fmt"
+	"math"
+	"regexp/syntax"
+
+	"github.com/readdress/readdress/internal/faults/cause"
+	"github.com/readdress/readdress/internal/faults/quoted"
+)
+
+// Limits has the same fields as rewrite.RegexpLimits, so that either type converts to the other.
+type Limits struct {
+	PatternBytes int // length of an expression
+	Instructions int // size of the compiled expression
+	Budget       int // units for matching it against one text; a unit is about the time of one instruction
+}
+
+// The documentation of rewrite.RegexpLimits repeats these numbers, and has to be kept in step.
+var defaults = Limits{PatternBytes: 4096, Instructions: 4096, Budget: 1 << 18}
+
+// small has the sizes of a small expression. OrSmall makes them the limits, for expressions of many tenants.
+var small = Limits{PatternBytes: 512, Instructions: 200}
+
+// A counted repeat makes a short expression large: a{1000} has a thousand instructions. Any expression may have
+// the size of a small one, or two instructions for each of its bytes if that is more. What it has beyond that
+// is its "growth". These constants bound the total growth of the expressions that one Pricer sees.
+//
+// This does not bound the time of loading: it counts neither small expressions nor the work of parsing classes.
+const (
+	maxGrowth     = 500_000 // never exceeded, however many bytes there are
+	freeGrowth    = 16_384  // always allowed
+	growthPerByte = 32      // allowed in addition, for each byte of the expressions
+)
+
+// OrSmall returns l with the small default for PatternBytes and Instructions, where they are 0 or less.
+func (l Limits) OrSmall() Limits {
+	if l.PatternBytes <= 0 {
+		l.PatternBytes = small.PatternBytes
+	}
+	if l.Instructions <= 0 {
+		l.Instructions = small.Instructions
+	}
+	return l
+}
+
+// OrDefaults returns l with the default of each field that is 0 or less.
+func (l Limits) OrDefaults() Limits {
+	if l.PatternBytes <= 0 {
+		l.PatternBytes = defaults.PatternBytes
+	}
+	if l.Instructions <= 0 {
+		l.Instructions = defaults.Instructions
+	}
+	if l.Budget <= 0 {
+		l.Budget = defaults.Budget
+	}
+	return l
+}
+
+// Parse parses an expression that is not too long, as if it began with (?i) if
+// fold is set. A syntax error wraps a *syntax.Error.
+func (l Limits) Parse(text string, fold bool) (*Expr, error) { return l.parse(text, fold, nil) }
+
+func (l Limits) parse(text string, fold bool, cache *Cache) (*Expr, error) {
+	if most := l.OrDefaults().PatternBytes; len(text) > most {
+		return nil, raisable("PatternBytes", "%s is %d bytes long: at most %d; write a shorter expression", quote(text), len(text), most)
+	}
+	flags := syntax.Perl
+	if fold {
+		flags |= syntax.FoldCase
+	}
+	e, err := cache.parse(text, flags)
+	if err == nil {
+		return e, nil
+	}
+	remedy := "write a regular expression of Go's package regexp"
+	if fault, ok := errors.AsType[*syntax.Error](err); ok {
+		shorten(fault)
+		if fault.Code == syntax.ErrInvalidRepeatSize {
+			remedy += ", in which counts ascend, and nested ones multiply to at most 1,000"
+		}
+	}
+	return nil, fmt.Errorf("%s: %w: %s", quote(text), err, remedy)
+}
+
+// A Price says what matching an expression may cost.
+type Price struct {
+	Instructions int
+	Budget       int // Limits.Budget
+	// PerByte is the units that a byte of the text is assumed to cost at worst, normally one for each
+	// instruction. It is an estimate, as a search may run an instruction several times. If IsLarge is true, it
+	// grows with the square of the size, so that searches get a limit sooner.
+	PerByte int
+	// CoveredBytes is about Budget divided by PerByte. One search in a shorter text is covered, and so are n
+	// searches if n × (bytes of the text + 1) does not exceed it.
+	CoveredBytes int
+}
+
+// IsLarge reports whether the expression is priced above its size, so that even a short text may not be
+// covered. That holds for an expression that is not small, but never if Limits.Instructions is set.
+func (p *Price) IsLarge() bool { return p.PerByte > p.Instructions }
+
+// LongPathBytes returns the length from which it pays to try to rule a path out before the expression runs.
+// That is normally CoveredBytes. For a large expression, CoveredBytes can be so low that ordinary paths would
+// count as long, so the result is that of the largest small expression instead.
+func (p *Price) LongPathBytes() int {
+	if p.IsLarge() {
+		return p.Budget / small.Instructions
+	}
+	return p.CoveredBytes
+}
+
+// A Pricer applies Limits to the expressions of one program, list or table.
+type Pricer struct {
+	Limits
+	Cache        *Cache // may be nil
+	grown, bytes int    // the growth and the length of the expressions so far; see maxGrowth
+}
+
+// Parse is Limits.Parse with the Cache of p.
+func (p *Pricer) Parse(text string, fold bool) (*Expr, error) { return p.parse(text, fold, p.Cache) }
+
+// countedExcess is how many instructions beyond the limit are still counted exactly, so that the error
+// shows how far to raise the limit.
+const countedExcess = 4096
+
+// Price returns the price of e, or an error if it is too large. anchors is how many of ^ and $ the caller
+// will put around e, each of which takes an instruction.
+func (p *Pricer) Price(e *Expr, anchors int) (Price, error) {
+	const tooLarge = "%s compiles to %d instructions%s: at most %d; write a simpler expression or smaller repeats, such as + for {1,255}"
+	l := p.OrDefaults() // p.Instructions stays 0 if the user has not set it
+	text, counting := e.text, ""
+	if e.written != nil {
+		text, counting = e.written.text, ", with three for each byte that a path has as an escape"
+		if l.Instructions == small.Instructions && e.written.fits(small.Instructions-anchors) {
+			l.Instructions *= roomForEscapes
+		}
+	}
+	p.bytes += len(text)
+	// Counting exactly expands the repeats, which takes memory, so a lower bound refuses huge ones first.
+	if least := leastInstructions(e.tree); least-l.Instructions > countedExcess {
+		return Price{}, raisable("Instructions", tooLarge, quote(text), least, " or more"+counting, l.Instructions)
+	}
+	own := e.Instructions() // without the anchors
+	n := own + anchors
+	if n > l.Instructions {
+		return Price{}, raisable("Instructions", tooLarge, quote(text), n, counting, l.Instructions)
+	}
+	if n <= small.Instructions || p.Instructions > 0 { // it is small, or large ones are wanted
+		return Price{Instructions: own, Budget: l.Budget, PerByte: own, CoveredBytes: l.Budget / n}, nil
+	}
+	// The two precautions for a large expression: limit the total growth, and raise the price.
+	grown := p.grown + max(n-max(small.Instructions, 2*len(e.text)), 0)
+	most := min(freeGrowth+growthPerByte*min(p.bytes, maxGrowth), maxGrowth) // the inner min prevents an overflow
+	if grown > most {
+		err := cause.Unsupportedf("%s has counted repeats, which with those before it add over %d instructions: write + in place of {1,n}",
+			quote(text), most)
+		return Price{}, &cause.InGo{Err: err, Remedy: "set Options.Regexp.Instructions, which lifts this limit"}
+	}
+	p.grown = grown
+	perByte := n * n / small.Instructions // at five times the small size, each instruction counts five times
+	return Price{Instructions: own, Budget: l.Budget, PerByte: perByte, CoveredBytes: l.Budget / perByte}, nil
+}
+
+// roomForEscapes is how many times the size of a small expression may grow by [Expr.Escaped]. Without that room,
+// an everyday path such as /([\w\s]{1,64}), or a few words in Japanese, would be too large for a manifest.
+const roomForEscapes = 4
+
+// fits reports whether e has at most the given number of instructions.
+func (e *Expr) fits(most int) bool {
+	return leastInstructions(e.tree) <= most && e.Instructions() <= most
+}
+
+// PriceEscaped is Price for an expression that is matched against paths. It also returns [Expr.Escaped].
+func (p *Pricer) PriceEscaped(e *Expr) (escaped *Expr, price Price, err error) {
+	escaped, err = e.Escaped()
+	if err == nil {
+		price, err = p.Price(escaped, 0)
+	}
+	return escaped, price, err
+}
+
+// roomInQueries is how many times the limit an expression may reach by [Expr.ForQueries]. The limit itself holds for
+// what is written, because stored rules have been checked against that.
+const roomInQueries = 16
+
+// PriceForQueries is Price for an expression that is matched against queries. It also returns [Expr.ForQueries].
+func (p *Pricer) PriceForQueries(e *Expr) (spelled *Expr, price Price, err error) {
+	price, err = p.Price(e, 0)
+	if err != nil {
+		return e, price, err
+	}
+	spelled, err = e.ForQueries()
+	if err == nil && spelled != e {
+		roomy := Pricer{Limits: p.OrDefaults()}
+		roomy.Instructions = min(roomy.Instructions, math.MaxInt32/roomInQueries) * roomInQueries
+		price, err = roomy.Price(spelled, 0)
+	}
+	return spelled, price, err
+}
+
+// raisable returns the error for a limit that an option raises.
+func raisable(option, format string, args ...any) error {
+	return &cause.InGo{Err: cause.Unsupportedf(format, args...), Remedy: "raise Options.Regexp." + option}
+}
+
+// mostQuoted is how many bytes of an expression an error repeats.
+const mostQuoted = 128
+
+func quote(s string) string { return quoted.Text(s, mostQuoted) }
+
+func shorten(fault *syntax.Error) {
+	if len(fault.Expr) > mostQuoted {
+		fault.Expr = quoted.Beginning(fault.Expr, mostQuoted) + "..."
+	}
+}
