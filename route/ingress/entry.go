@@ -21,8 +21,8 @@ import (
 // fixed Response, or is rewritten and forwarded to one of the Backends. If none has a
 // positive weight, respond with 500.
 type Entry struct {
-	// The fields have no tags, because encoders that do not call MarshalJSON would obey
-	// them. Their keys are in entryJSON.
+	// The tags give the fields no names, because encoders that do not call MarshalJSON would
+	// obey those. The keys of a file are in entryJSON.
 
 	Source  Source           `json:",case:ignore"`
 	Pattern route.Pattern    `json:",case:ignore"`
