@@ -6,13 +6,13 @@ package main
 import (
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
 	"github.com/readdress/readdress/cmd/readdress/internal/mesh"
-	"github.com/readdress/readdress/internal/decode/document"
+	"github.com/readdress/readdress/cmd/readdress/internal/single"
 	"github.com/readdress/readdress/route/ingress/manifests"
 	"github.com/readdress/readdress/visibility"
 )
 
 // loadMesh reads the configuration of a mesh, which is one YAML document.
-func loadMesh(env *environment, file string, set *manifests.Set, plane string) (*engine.Mesh, *document.Single, error) {
+func loadMesh(env *environment, file string, set *manifests.Set, plane string) (*engine.Mesh, *single.Document, error) {
 	d, err := readMesh(env, file)
 	if err != nil {
 		return nil, nil, err
@@ -23,7 +23,7 @@ func loadMesh(env *environment, file string, set *manifests.Set, plane string) (
 
 // loadWarnings returns what is surprising in the configuration of a mesh. A
 // lenient one is read as istiod does.
-func loadWarnings(env *environment, file string, set *manifests.Set, lenient bool) ([]visibility.Warning, *document.Single, error) {
+func loadWarnings(env *environment, file string, set *manifests.Set, lenient bool) ([]visibility.Warning, *single.Document, error) {
 	if !lenient {
 		m, d, err := loadMesh(env, file, set, "ambient") // the warnings are the same for all
 		if err != nil {
@@ -50,7 +50,7 @@ func loadWarnings(env *environment, file string, set *manifests.Set, lenient boo
 	return append(warnings, r.Warnings()...), d, nil
 }
 
-func readMesh(env *environment, file string) (*document.Single, error) {
+func readMesh(env *environment, file string) (*single.Document, error) {
 	data, err := readFile(env, file)
 	if err != nil {
 		return nil, err

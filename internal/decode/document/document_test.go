@@ -15,6 +15,15 @@ import (
 	"github.com/readdress/readdress/internal/test/testseed"
 )
 
+// toJSON returns the first document of a file as JSON.
+func toJSON(data []byte) ([]byte, *Error) {
+	f, fault := Parse("f", data)
+	if fault != nil {
+		return nil, fault
+	}
+	return f.JSON(f.Documents[0])
+}
+
 // TestJSON compares with what package yaml and encoding/json make of a document,
 // except where Kubernetes differs.
 func TestJSON(t *testing.T) {
@@ -30,41 +39,15 @@ func TestJSON(t *testing.T) {
 			want, err := json.Marshal(value)
 			require.NoError(t, err)
 			for _, data := range [][]byte{[]byte(document), want} {
-				d, err := ParseSingle("f", data)
-				require.NoError(t, err)
-				assert.JSONEq(t, string(want), string(d.JSON))
+				got, fault := toJSON(data)
+				require.Nil(t, fault)
+				assert.JSONEq(t, string(want), string(got))
 			}
 		})
 	}
-	d, err := ParseSingle("f", []byte("[2026-03-01, yes, Off, n, 'on', !!str no, yEs]"))
-	require.NoError(t, err)
-	assert.Equal(t, `["2026-03-01",true,false,false,"on","no","yEs"]`, string(d.JSON))
-}
-
-// TestDocument has files with a document, and what is around it.
-func TestDocument(t *testing.T) {
-	for data, want := range map[string]string{
-		"":                            "null",
-		"a: 1\n":                      `{"a":1}`,
-		"---\na: 1\n---\n":            `{"a":1}`,
-		"# c\n---\n---\na: 1\n...\n":  `{"a":1}`,
-		"a: 1\n---\n# c\n---\nb: 1\n": "f:5:1: this is a second document",
-		"a: 1\n---\n[\n":              "this is not YAML",
-	} {
-		d, err := ParseSingle("f", []byte(data))
-		if err != nil {
-			if !strings.Contains(err.Error(), want) {
-				t.Errorf("%q: %v, want %s", data, err, want)
-			}
-			continue
-		}
-		var v struct {
-			A int `yaml:"a"`
-		}
-		if err := d.Decode(&v); err != nil || string(d.JSON) != want || v.A == 0 && want != "null" {
-			t.Errorf("%q: %s, %+v, %v, want %s", data, d.JSON, v, err, want)
-		}
-	}
+	got, fault := toJSON([]byte("[2026-03-01, yes, Off, n, 'on', !!str no, yEs]"))
+	require.Nil(t, fault)
+	assert.Equal(t, `["2026-03-01",true,false,false,"on","no","yEs"]`, string(got))
 }
 
 // TestLines has separators that YAML 1.1 takes for line breaks and editors do not.
@@ -121,31 +104,13 @@ func TestLimits(t *testing.T) {
 		assert.Equal(t, 100, countValues(strings.Repeat(value, 100)), value)
 	}
 	for _, data := range [][]byte{bytes.Repeat([]byte("["), maxValues+1), make([]byte, MaxSize+1)} {
-		_, err := ParseSingle("f", data)
-		assert.ErrorContains(t, err, "split the file")
+		_, fault := toJSON(data)
+		require.NotNil(t, fault)
+		assert.Contains(t, fault.Detail, "split the file")
 	}
 	for _, prefix := range []string{"", "a: "} {
-		_, err := ParseSingle("f", []byte(prefix+strings.Repeat("[", 300)+strings.Repeat("]", 300)))
-		assert.ErrorContains(t, err, "nested more than 200 deep")
+		_, fault := toJSON([]byte(prefix + strings.Repeat("[", 300) + strings.Repeat("]", 300)))
+		require.NotNil(t, fault)
+		assert.Contains(t, fault.Detail, "nested more than 200 deep")
 	}
-}
-
-func TestDecode(t *testing.T) {
-	type table struct {
-		Words  []string           `yaml:"words"`
-		Shares map[string]float64 `yaml:"shares"`
-	}
-	for _, text := range []string{
-		"words: [yes, 1.10, ~, /a]\nshares: {a: 50, b: .5}",
-		`{"words": ["yes", 1.10, "\/a"], "shares": {"a": 50, "b": 5e-1}}`,
-	} {
-		d, err := ParseSingle("f", []byte(text))
-		require.NoError(t, err)
-		var got table
-		require.NoError(t, d.Decode(&got))
-		assert.Equal(t, table{[]string{"yes", "1.10", "/a"}, map[string]float64{"a": 50, "b": 0.5}}, got)
-	}
-	d, err := ParseSingle("f", []byte("words: 1\nShares: {}"))
-	require.NoError(t, err)
-	assert.EqualError(t, d.Decode(new(table)), "f:1:8: \"1\" is a number: write a list\nf:2:1: field Shares is unknown: write one of words, shares")
 }

@@ -1,6 +1,9 @@
 // Package document parses YAML and JSON files as kubectl does, into trees whose
 // nodes know their position. It is the syntax layer of package manifests, and
-// reads the tool's other files too. Package rewriteyaml uses only [ParseTrees] and [Hint].
+// reads the tool's other files too.
+//
+// The library uses only [ParseTrees] and [Hint], in package rewriteyaml. [Parse] and its nodes are for the
+// gateway and the tool, and are here because they share the private tables of lines, and the errors of syntax.
 package document
 
 import (

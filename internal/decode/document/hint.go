@@ -4,9 +4,12 @@ package document
 
 import (
 	"fmt"
+	"reflect"
 	"regexp"
 	"strings"
 	"unicode"
+
+	"github.com/readdress/readdress/internal/decode/jsonread"
 )
 
 const renderTemplate = "this looks like a Helm template: render it first with helm template"
@@ -74,4 +77,17 @@ func (f *File) IsTemplate(at Position) bool {
 	}
 	text, _, _ := strings.Cut(f.text[f.lines[at.Line-1]:], "\n")
 	return strings.Contains(text, "{{")
+}
+
+// Mismatch returns the error for a node that cannot be decoded into a type.
+func (f *File) Mismatch(n *Node, want reflect.Type) *Error {
+	subject := "this"
+	if n.Text() != "" {
+		subject = fmt.Sprintf("%.64q", n.text)
+	}
+	hint := Hint(n.Text())
+	if k := want.Kind(); hint == "" && (k == reflect.Map || k == reflect.Struct) && missingSpace.MatchString(n.Text()) {
+		hint = ", with a space after the colon"
+	}
+	return f.Errorf(n, "%s is %v: write %s%s", subject, n.Kind(), jsonread.Wanted(want), hint)
 }

@@ -5,6 +5,9 @@
 // An expression is parsed once, into an [Expr]. The functions on strings, such
 // as [FromWholeMatch] and [Beginning], only scan the text. Some analyses compile an
 // expression with package regexp/syntax, but matching requests is left to package automata.
+//
+// Some questions, such as those of a [Walker], are asked only by the gateway. They are here because their
+// answers need the private syntax tree or the scanner.
 package regex
 
 import (

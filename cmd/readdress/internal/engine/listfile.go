@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/readdress/readdress/internal/decode/document"
+	"github.com/readdress/readdress/internal/decode/jsonread"
 	"github.com/readdress/readdress/internal/decode/yamlread"
 	"github.com/readdress/readdress/route/ingress/manifests"
 )
@@ -115,7 +116,7 @@ func (l *list) decode(i int, noun string, unmarshalYAML func(func(any) error) er
 	if l.items[i].IsNull() {
 		return &manifests.Error{Position: l.locate(i, ""), Detail: fmt.Sprintf("%s %d: the item is empty: remove it", noun, i)}
 	}
-	node, invalid := l.file.YAML(l.items[i])
+	node, invalid := l.toYAML(l.items[i])
 	if invalid != nil {
 		return positioned(invalid)
 	}
@@ -123,6 +124,42 @@ func (l *list) decode(i int, noun string, unmarshalYAML func(func(any) error) er
 		return &manifests.Error{Position: l.locate(i, fault.Path), Detail: fmt.Sprintf("%s %d: %v", noun, i, fault)}
 	}
 	return nil
+}
+
+// toYAML returns n as an UnmarshalYAML method reads it, or the error of the first invalid node in it.
+func (l *list) toYAML(n *document.Node) (*yamlread.Node, *document.Error) {
+	switch n.Kind() {
+	case document.Null:
+		return nil, nil
+	case document.Invalid:
+		_, reason := l.file.JSON(n)
+		return nil, reason
+	case document.List:
+		out := &yamlread.Node{Kind: jsonread.List}
+		for item := range n.Items() {
+			converted, err := l.toYAML(item)
+			if err != nil {
+				return nil, err
+			}
+			out.Items = append(out.Items, converted)
+		}
+		return out, nil
+	case document.Object:
+		out := &yamlread.Node{Kind: jsonread.Object}
+		for key, value := range n.Members() {
+			name, err := l.toYAML(key)
+			if err != nil {
+				return nil, err
+			}
+			converted, err := l.toYAML(value)
+			if err != nil {
+				return nil, err
+			}
+			out.Members = append(out.Members, yamlread.Member{Name: name.Text, Value: converted})
+		}
+		return out, nil
+	}
+	return &yamlread.Node{Kind: jsonread.String, Text: n.Text()}, nil
 }
 
 // locate returns the position of a path in item i, or of as much of it as exists.

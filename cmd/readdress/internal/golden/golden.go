@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
+	"github.com/readdress/readdress/cmd/readdress/internal/single"
 	"github.com/readdress/readdress/internal/decode/document"
 	"github.com/readdress/readdress/internal/decode/yamlread"
 )
@@ -28,7 +29,7 @@ type Table struct {
 	ConfigMaps map[string]string `yaml:"configMaps"`
 	Cases      []Case            `yaml:"cases"`
 
-	doc *document.Single
+	doc *single.Document
 }
 
 // A Case is one request and what is expected of it: at least one of the fields
@@ -50,7 +51,7 @@ type Case struct {
 
 // Parse reads a table. The error joins what is wrong with it, with positions.
 func Parse(name string, data []byte) (*Table, error) {
-	doc, err := document.ParseSingle(name, data)
+	doc, err := single.Parse(name, data)
 	if err != nil {
 		return nil, err
 	}

@@ -12,8 +12,8 @@ import (
 
 	"github.com/readdress/readdress/annotation"
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
+	"github.com/readdress/readdress/cmd/readdress/internal/single"
 	"github.com/readdress/readdress/cmd/readdress/internal/term"
-	"github.com/readdress/readdress/internal/decode/document"
 	"github.com/readdress/readdress/internal/decode/jsonread"
 	"github.com/readdress/readdress/internal/faults/cause"
 	"github.com/readdress/readdress/internal/ingress/traits"
@@ -138,7 +138,7 @@ func aboutKey(p *ingress.Problem) bool {
 
 // Visibility returns the warnings of a visibility configuration. fields are where
 // in the document it can be.
-func Visibility(d *document.Single, list []visibility.Warning, fields []string) []Diagnostic {
+func Visibility(d *single.Document, list []visibility.Warning, fields []string) []Diagnostic {
 	var out []Diagnostic
 	for _, w := range list {
 		level := ingress.Warning

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
+	"github.com/readdress/readdress/cmd/readdress/internal/single"
 	"github.com/readdress/readdress/internal/decode/document"
 	"github.com/readdress/readdress/visibility"
 )
@@ -29,17 +30,17 @@ func HasSections(values *document.Node) bool {
 
 // Parse returns the mesh configuration in a file. Istio's ConfigMap and a HelmRelease give way to
 // the document that they hold; package visibility reads the other forms.
-func Parse(name string, data []byte) (*document.Single, error) {
-	d, err := document.ParseSingle(name, data)
+func Parse(name string, data []byte) (*single.Document, error) {
+	d, err := single.Parse(name, data)
 	if err != nil || d.Text("kind") == "List" { // several objects, as helm template and kubectl write them
-		if configMap := document.FindSingle(name, data, "data", "mesh"); configMap != nil {
+		if configMap := single.Find(name, data, "data", "mesh"); configMap != nil {
 			d, err = configMap, nil
 		}
 	}
 	if err != nil {
 		return nil, err
 	}
-	var inner *document.Single
+	var inner *single.Document
 	switch d.Text("kind") {
 	case "":
 		inner, err = inConfigMapWithoutKind(d)
@@ -56,7 +57,7 @@ func Parse(name string, data []byte) (*document.Single, error) {
 
 // inConfigMapWithoutKind returns the mesh configuration in such a ConfigMap or its data, or nil.
 // Package visibility recognizes it, but reads no YAML, and so only says where it is.
-func inConfigMapWithoutKind(d *document.Single) (*document.Single, error) {
+func inConfigMapWithoutKind(d *single.Document) (*single.Document, error) {
 	_, _, err := visibility.ParseConfigLenient(d.JSON)
 	faults, _ := errors.AsType[visibility.Errors](err)
 	if len(faults) != 1 || !strings.HasSuffix("."+faults[0].Path, ".mesh") {
@@ -78,7 +79,7 @@ func HasSelectors(n *document.Node) bool {
 				return true
 			}
 		case "mesh": // Parse leaves this text in a ConfigMap that has neither a kind nor visibility settings.
-			inner, err := document.ParseSingle("", []byte(value.Text()))
+			inner, err := single.Parse("", []byte(value.Text()))
 			if err == nil && HasSelectors(inner.Get()) {
 				return true
 			}
@@ -92,7 +93,7 @@ func HasSelectors(n *document.Node) bool {
 
 // Locate turns the errors of the configuration in d into joined [document.Error]
 // values. It returns any other error unchanged.
-func Locate(d *document.Single, err error) error {
+func Locate(d *single.Document, err error) error {
 	faults, ok := errors.AsType[visibility.Errors](err)
 	if !ok {
 		return err
