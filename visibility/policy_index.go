@@ -7,13 +7,6 @@ package visibility
 // that label. Each policy is therefore listed under one such requirement, and
 // is evaluated only if the namespace meets it.
 
-import (
-	"cmp"
-	"maps"
-	"slices"
-	"strings"
-)
-
 // A keyPolicies lists the policies that are indexed under one label key, as
 // ascending indexes in Resolver.policies.
 type keyPolicies struct {
@@ -42,7 +35,6 @@ func (r *Resolver) indexPolicies() {
 			keyUses[req.key]++
 		}
 	}
-	r.assignCacheSlots(keyUses)
 	r.byLabelKey = make(map[string]*keyPolicies)
 	for i := range r.policies {
 		p := &r.policies[i]
@@ -100,76 +92,21 @@ func (r *requirement) acceptedValues() []string {
 
 // firstMatchForLabel is firstMatch over the policies that are indexed under a
 // label with the given value.
-func (r *Resolver) firstMatchForLabel(indexed *keyPolicies, value string, best int32, cache *labelCache) int32 {
-	best = r.firstMatch(indexed.exists, best, cache)
-	return r.firstMatch(indexed.values[value], best, cache)
+func (r *Resolver) firstMatchForLabel(indexed *keyPolicies, value string, best int32, labels map[string]string) int32 {
+	best = r.firstMatch(indexed.exists, best, labels)
+	return r.firstMatch(indexed.values[value], best, labels)
 }
 
 // firstMatch returns the first policy in list that matches and precedes best,
 // or best if there is none.
-func (r *Resolver) firstMatch(list []int32, best int32, cache *labelCache) int32 {
+func (r *Resolver) firstMatch(list []int32, best int32, labels map[string]string) int32 {
 	for _, i := range list {
 		if i >= best {
 			break
 		}
-		if cache.matches(r.policies[i].requires) {
+		if allHold(r.policies[i].requires, labels) {
 			return i
 		}
 	}
 	return best
-}
-
-// A labelCache saves repeated map lookups of the most common label keys during
-// one call to Resolve.
-type labelCache struct {
-	labels  map[string]string
-	loaded  uint8 // bit i is set once the key for values[i] has been looked up
-	present uint8 // bit i is set if the namespace has that key
-	values  [labelCacheSize]string
-}
-
-const labelCacheSize = 8
-
-// assignCacheSlots gives the most common keys a slot in labelCache. count holds
-// the number of requirements on each key.
-func (r *Resolver) assignCacheSlots(count map[string]int) {
-	keys := slices.SortedFunc(maps.Keys(count), func(a, b string) int {
-		return cmp.Or(cmp.Compare(count[b], count[a]), strings.Compare(a, b))
-	})
-	slots := make(map[string]uint8)
-	for i, key := range keys[:min(len(keys), labelCacheSize)] {
-		slots[key] = uint8(i + 1)
-	}
-	for i := range r.policies {
-		for j := range r.policies[i].requires {
-			req := &r.policies[i].requires[j]
-			req.cacheSlot = slots[req.key]
-		}
-	}
-}
-
-func (c *labelCache) matches(requires []requirement) bool {
-	for i := range requires {
-		if value, ok := c.value(&requires[i]); !requires[i].matches(value, ok) {
-			return false
-		}
-	}
-	return true
-}
-
-func (c *labelCache) value(r *requirement) (string, bool) {
-	if r.cacheSlot == 0 {
-		value, ok := c.labels[r.key]
-		return value, ok
-	}
-	i := r.cacheSlot - 1
-	bit := uint8(1) << i
-	if c.loaded&bit == 0 {
-		c.loaded |= bit
-		if value, ok := c.labels[r.key]; ok {
-			c.present |= bit
-			c.values[i] = value
-		}
-	}
-	return c.values[i&(labelCacheSize-1)], c.present&bit != 0
 }

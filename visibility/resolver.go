@@ -118,19 +118,18 @@ func (r *Resolver) Resolve(namespaceLabels map[string]string) (Level, int) {
 	if r == nil || !r.valid {
 		return None, -1
 	}
-	cache := labelCache{labels: namespaceLabels}
-	best := r.firstMatch(r.unindexed, int32(len(r.policies)), &cache)
+	best := r.firstMatch(r.unindexed, int32(len(r.policies)), namespaceLabels)
 	// Iterate over the smaller of the two maps.
 	if len(r.byLabelKey) <= len(namespaceLabels) {
 		for key, indexed := range r.byLabelKey {
 			if value, ok := namespaceLabels[key]; ok {
-				best = r.firstMatchForLabel(indexed, value, best, &cache)
+				best = r.firstMatchForLabel(indexed, value, best, namespaceLabels)
 			}
 		}
 	} else {
 		for key, value := range namespaceLabels {
 			if indexed := r.byLabelKey[key]; indexed != nil {
-				best = r.firstMatchForLabel(indexed, value, best, &cache)
+				best = r.firstMatchForLabel(indexed, value, best, namespaceLabels)
 			}
 		}
 	}

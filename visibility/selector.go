@@ -57,12 +57,14 @@ func CompileSelector(s *LabelSelector) (*Selector, error) {
 // Matches reports whether the selector matches labels, which may be nil. It
 // does not allocate and looks up each required label once.
 func (s *Selector) Matches(labels map[string]string) bool {
-	if s == nil || !s.canMatch {
-		return false
-	}
-	for i := range s.requires {
-		value, ok := labels[s.requires[i].key]
-		if !s.requires[i].matches(value, ok) {
+	return s != nil && s.canMatch && allHold(s.requires, labels)
+}
+
+// allHold reports whether the labels meet every requirement.
+func allHold(requires []requirement, labels map[string]string) bool {
+	for i := range requires {
+		value, ok := labels[requires[i].key]
+		if !requires[i].matches(value, ok) {
 			return false
 		}
 	}
@@ -72,11 +74,10 @@ func (s *Selector) Matches(labels map[string]string) bool {
 // A requirement is a compiled Requirement. An item of MatchLabels becomes an In
 // with one value.
 type requirement struct {
-	key       string
-	operator  Operator
-	value     string   // the value, if there is exactly one
-	values    []string // the sorted values if there are several, or nil
-	cacheSlot uint8    // 1 + the index of key in labelCache.values, or 0 if it is not cached
+	key      string
+	operator Operator
+	value    string   // the value, if there is exactly one
+	values   []string // the sorted values if there are several, or nil
 }
 
 // matches reports whether r holds, given the result of looking up its key in a
