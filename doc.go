@@ -69,7 +69,7 @@
 // its rewritehttp.NewProxy takes the rest. If validation or a rewrite fails, the URL is
 // unchanged and the proxy responds with 400 Bad Request.
 //
-// This package's first Example joins the five packages without net/http. [examples/compose] puts them
+// This package's Example joins the five packages without net/http. [examples/compose] puts them
 // into a real proxy, and [examples/proxy] shows failover, health checks and reloading.
 //
 // [limits]: https://github.com/readdress/readdress/blob/main/README.md#limits

@@ -1,4 +1,4 @@
-package readdress_test
+package tenants_test
 
 import (
 	"encoding/json"

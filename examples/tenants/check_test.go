@@ -1,4 +1,4 @@
-package readdress_test
+package tenants_test
 
 // What the Example for tenants and docs/reliability.md say about checkTenant.
 

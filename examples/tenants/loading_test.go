@@ -1,4 +1,4 @@
-package readdress_test
+package tenants_test
 
 // The costly lists in the table of bench/README.md, and others that a search for worse ones has found.
 
