@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/readdress/readdress/route/ingress/dialects"
+	"github.com/readdress/readdress/route/ingress/guard"
 	"github.com/readdress/readdress/route/ingress/manifests"
 	"github.com/readdress/readdress/route/ingress/site"
 )
@@ -60,4 +61,16 @@ func TestAnInvalidRequestLineLeavesNoEarlierDecision(t *testing.T) {
 	require.NotEmpty(t, c.decision.Location)
 	assert.Equal(t, 400, c.decide(s, &requestHead{method: "GET", host: "shop.example", target: "account"}).Status)
 	assert.Empty(t, c.decision.Location)
+}
+
+func TestTheExampleForwardsNothingPastAPolicy(t *testing.T) {
+	const manifest = `
+kind: Ingress
+metadata: {name: admin, annotations: {nginx.ingress.kubernetes.io/allowlist-source-range: 10.0.0.0/8}}
+spec: {rules: [{http: {paths: [{path: /admin, pathType: Prefix, backend: {service: {name: admin, port: {number: 80}}}}]}}]}`
+	var set manifests.Set
+	require.NoError(t, set.Read("admin.yaml", strings.NewReader(manifest)))
+	s, _ := dialects.Load(&set, nil, &dialects.Options{Enforce: guard.New(nil).Enforce})
+	c := connection{scheme: "http", port: 80}
+	assert.Equal(t, 501, c.decide(s, &requestHead{method: "GET", host: "shop.example", target: "/admin"}).Status)
 }

@@ -11,10 +11,23 @@
 //	if f.Status != 0 { … } // answer with Status
 //	// Send f.URL to f.Backend.
 //
-// The caller applies the header changes and the reverse mapping of the [Forward].
-// It also enforces the settings that need a connection or a clock: the entry's
-// Policies, MaxBodySize, Timeouts, Retry and Affinity, and the backend's protocol and TLS.
-// A caller that enforces limits also applies [Decision.OtherLimits].
+// # What the caller does
+//
+// Package sitehttp does all of the following, and any other HTTP server has to do it too:
+//
+//   - Remove the headers that only a proxy may send, such as Forwarded, X-Forwarded-For,
+//     X-Original-URL and SCRIPT_NAME, also if they are spelled with "_" or "." for "-".
+//     Backends take the client's address, the public URL or the page to serve from those.
+//   - Remove the hop-by-hop headers, and only then apply the header changes of the [Forward].
+//     In the other order, a client could delete a route's header by naming it in Connection.
+//   - Apply the reverse mapping of the Forward to the response.
+//   - Enforce the settings that need a connection or a clock: the entry's Policies, MaxBodySize,
+//     Timeouts, Retry and Affinity, and the backend's protocol and TLS. Giving the Site a Guard opens
+//     its guarded routes, but enforces nothing by itself. Check a backend's certificate as
+//     [ingress.Backend].Verify describes, and if you enforce limits, also apply [Decision.OtherLimits].
+//
+// [ingress.Entry.Settings] and [ingress.Backend.Settings] list what a route asks for. If your
+// server cannot apply one of those, refuse the route instead of ignoring the setting.
 //
 // # Performance
 //

@@ -2,7 +2,6 @@ package site_test
 
 import (
 	"fmt"
-	"log"
 
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
@@ -13,7 +12,7 @@ import (
 // A requestHead is what an HTTP server of your own has read of a request. It is a route.Request.
 type requestHead struct {
 	method, host, target string
-	headers              map[string]string // by canonical name, with repeated lines joined
+	headers              map[string]string // by canonical name, with repeated lines joined as route.Request describes
 }
 
 func (h *requestHead) Method() string { return h.method }
@@ -23,7 +22,7 @@ func (h *requestHead) Header(name string) (string, bool) {
 	return value, ok
 }
 
-// A connection keeps the memory that its requests reuse, so that deciding allocates nothing.
+// A connection keeps the memory that its requests reuse, so that an ordinary one allocates nothing.
 type connection struct {
 	scheme   string // https if it has TLS
 	port     int    // of its listener
@@ -31,7 +30,8 @@ type connection struct {
 	scratch  rewrite.Scratch
 }
 
-// decide returns what to forward, or else a Status to answer with. The result is valid until the next call.
+// decide returns what to forward, or else a Status to answer with. Such an answer takes its Location, its
+// ResponseHeaders and the body in Response from c.decision. Both are valid until the next call.
 func (c *connection) decide(s *site.Site, h *requestHead) site.Forward {
 	c.scratch.Reuse()
 	d := &c.decision
@@ -45,11 +45,15 @@ func (c *connection) decide(s *site.Site, h *requestHead) site.Forward {
 	if d.Status != 0 {
 		return site.Forward{Status: d.Status}
 	}
+	if len(d.Route.Entry.Policies) > 0 {
+		// Decide applies no policy, even if the Site has a Guard. Until you enforce them here, nobody may pass.
+		return site.Forward{Status: 501}
+	}
 	return d.Forward(d.Pick(0), &c.scratch)
 }
 
-// This is how an HTTP server without net/http asks a Site about its requests. The package's
-// documentation lists what else such a server has to do, such as changing the headers.
+// This is how an HTTP server without net/http asks a Site about its requests. It is no whole
+// proxy, so also follow "What the caller does" in the package's documentation.
 func ExampleSite_Decide() {
 	s, problems := site.New([]ingress.Entry{{
 		Pattern:  route.Pattern{Host: "shop.example", Path: "/api"},
@@ -58,26 +62,39 @@ func ExampleSite_Decide() {
 	}, {
 		Pattern:  route.Pattern{Host: "shop.example", Path: "/help"},
 		Redirect: &ingress.Redirect{Status: 301, Location: "https://help.example/"},
+	}, {
+		Pattern:         route.Pattern{Host: "shop.example", Path: "/health"},
+		Response:        &ingress.Response{Status: 200, Text: "ok"},
+		ResponseHeaders: []ingress.HeaderOp{{Name: "Cache-Control", Value: "no-store"}},
 	}}, nil)
-	if len(problems) > 0 {
-		log.Fatal(problems)
+	for _, p := range problems {
+		fmt.Println(p)
 	}
 
 	c := connection{scheme: "http", port: 80}
-	for _, target := range []string{"/api/a%2Fb?page=2", "/help", "/apix", "/api/../admin"} {
+	for _, target := range []string{"/api/a%2Fb?page=2", "/help", "/health", "/api/../admin"} {
 		f := c.decide(s, &requestHead{method: "GET", host: "shop.example", target: target})
-		switch {
-		case f.Status == 0:
+		if f.Status == 0 {
 			fmt.Println("send", f.URL, "to", f.Backend.Upstream)
-		case c.decision.Location != "":
-			fmt.Println("answer", f.Status, "with the Location", c.decision.Location)
-		default:
-			fmt.Println("answer", f.Status)
+			continue
+		}
+		fmt.Println("answer", f.Status)
+		if c.decision.Location != "" {
+			fmt.Println("  with the Location", c.decision.Location)
+		}
+		for _, change := range c.decision.ResponseHeaders {
+			fmt.Println("  with a change to the header", change.Name)
+		}
+		if fixed := c.decision.Response(); fixed != nil {
+			fmt.Println("  with the body", fixed.Text)
 		}
 	}
 	// Output:
 	// send http://shop.example/a%2Fb?page=2 to catalog:8080
-	// answer 301 with the Location https://help.example/
-	// answer 404
+	// answer 301
+	//   with the Location https://help.example/
+	// answer 200
+	//   with a change to the header Cache-Control
+	//   with the body ok
 	// answer 400
 }
