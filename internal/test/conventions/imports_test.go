@@ -319,7 +319,7 @@ func TestImportDirection(t *testing.T) {
 	for _, p := range packages(t) {
 		row := slices.IndexFunc(importRules, func(r importRule) bool { return matches(r.pkg, p.rel) })
 		if row < 0 {
-			t.Errorf("package %s has no row in importRules: add one that says what it may import", p.rel)
+			t.Errorf("package %s has no row in importRules: move it into a folder of the map in docs/architecture.md, or if it is public, add a row that says what it may import", p.rel)
 			continue
 		}
 		rule := importRules[row]
@@ -366,7 +366,7 @@ func TestTheLibraryLinksExactlyItsFoldersOfInternal(t *testing.T) {
 			t.Errorf("the library does not use %s: move it to route/ingress/internal, to the tool, or to internal/ingress if both use it", p.rel)
 		}
 		if isLinked && matchesAny([]string{"route/ingress/...", "cmd/...", ingressFolder, testFolder, cmdFolder}, p.rel) {
-			t.Errorf("the library depends on %s: move what it needs to one of %q", p.rel, adapterFoldersAnd())
+			t.Errorf("the library depends on %s: do without it, or move what the library needs to one of %q", p.rel, adapterFoldersAnd())
 		}
 	}
 }

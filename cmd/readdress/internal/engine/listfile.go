@@ -132,7 +132,7 @@ func (l *list) toYAML(n *document.Node) (*yamlread.Node, *document.Error) {
 	case document.Null:
 		return nil, nil
 	case document.Invalid:
-		_, reason := l.file.JSON(n)
+		_, reason := l.file.JSON(n) // that fails with the reason why n is invalid
 		return nil, reason
 	case document.List:
 		out := &yamlread.Node{Kind: jsonread.List}
