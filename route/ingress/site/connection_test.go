@@ -11,7 +11,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/readdress/readdress/route/ingress/dialects"
-	"github.com/readdress/readdress/route/ingress/guard"
 	"github.com/readdress/readdress/route/ingress/manifests"
 	"github.com/readdress/readdress/route/ingress/site"
 )
@@ -70,7 +69,7 @@ metadata: {name: admin, annotations: {nginx.ingress.kubernetes.io/allowlist-sour
 spec: {rules: [{http: {paths: [{path: /admin, pathType: Prefix, backend: {service: {name: admin, port: {number: 80}}}}]}}]}`
 	var set manifests.Set
 	require.NoError(t, set.Read("admin.yaml", strings.NewReader(manifest)))
-	s, _ := dialects.Load(&set, nil, &dialects.Options{Enforce: guard.New(nil).Enforce})
+	s, _ := dialects.Load(&set, nil, &dialects.Options{Handled: []string{"allowlist-source-range"}})
 	c := connection{scheme: "http", port: 80}
 	assert.Equal(t, 501, c.decide(s, &requestHead{method: "GET", host: "shop.example", target: "/admin"}).Status)
 }
