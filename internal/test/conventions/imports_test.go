@@ -15,7 +15,7 @@ import (
 // relative to it. A path that ends in "/..." stands for everything below it
 // too, and "..." alone for everything.
 type importRule struct {
-	pkg      string   // the packages that the row is about
+	pkg      string   // the packages that the row is about, with spaces between them
 	module   []string // what they may import of this repository
 	external []string // and of other modules
 	deny     []string // and what they must not, of this repository or of std
@@ -102,10 +102,16 @@ var importRules = []importRule{
 		fix:    "these packages only give types to the library's inspectors: put the code into the owner of the state",
 	},
 	{
-		pkg:    ingressFolder,
-		module: gatewayFoldersAnd("rewrite", "route/ingress", "route/ingress/dialects", "route/ingress/site"),
+		pkg:    "internal/ingress/indialects internal/ingress/insite route/ingress/internal/iningress route/ingress/internal/inmanifests",
+		module: []string{inspectFolder, "rewrite", "route/ingress", "route/ingress/dialects", "route/ingress/manifests", "route/ingress/site"},
 		deny:   effects,
-		fix:    "these packages are pure, and know the gateway only to inspect it: pass in what they need",
+		fix:    "these packages only give types to the gateway's inspectors: put the code into the owner of the state",
+	},
+	{
+		pkg:    ingressFolder,
+		module: gatewayFoldersAnd(),
+		deny:   effects,
+		fix:    "these packages are pure, and know no public package: pass in what they need",
 	},
 	{
 		pkg:    testFolder,
@@ -239,10 +245,10 @@ var importRules = []importRule{
 		fix:    "the checks of tables are shared by all dialects: pass the table in",
 	},
 	{
-		pkg:    "route/ingress/internal/inmanifests",
-		module: []string{inspectFolder, "route/ingress", "route/ingress/manifests"},
+		pkg:    "route/ingress/internal/authurl route/ingress/internal/regular route/ingress/internal/variable",
+		module: gatewayFoldersAnd("route/ingress/internal/variable"),
 		deny:   effects,
-		fix:    "this package only gives types to an inspector: put the code into route/ingress/manifests",
+		fix:    "these packages are pure, and know no public package: pass in what they need",
 	},
 	{
 		pkg: "route/ingress/manifests/...",
@@ -317,7 +323,7 @@ var importRules = []importRule{
 
 func TestImportDirection(t *testing.T) {
 	for _, p := range packages(t) {
-		row := slices.IndexFunc(importRules, func(r importRule) bool { return matches(r.pkg, p.rel) })
+		row := slices.IndexFunc(importRules, func(r importRule) bool { return matchesAny(strings.Fields(r.pkg), p.rel) })
 		if row < 0 {
 			t.Errorf("package %s has no row in importRules: move it into a folder of the map in docs/architecture.md, or if it is public, add a row that says what it may import", p.rel)
 			continue
