@@ -273,6 +273,28 @@ func TestAnExceptionIsCopiedOnlyToARouteThatMatchesAllOfIt(t *testing.T) {
 	}
 }
 
+// guardWithLogo is the host of the example in docs/gateway/policies.md.
+const guardWithLogo = `
+- {host: h, path: /admin, upstream: "x:1", policies: [` + onlyOffice + `]}
+- {host: h, path: /admin/logo, upstream: "x:1"}`
+
+func TestUnderAnotherHostAnExceptionHasTheLimitsAndRewritesOfTheBroadRoute(t *testing.T) {
+	r := serveFile(t, `- {upstream: "x:1", rules: [{action: {addPathPrefix: /v2}}], policies: [`+perHour(1)+`]}`+guardWithLogo)
+	require.Equal(t, 200, r.get(outsider, "http://other/admin/logo").Code)
+	assert.Equal(t, "/v2/admin/logo", r.forwarded.URL.Path)
+	assert.Equal(t, 429, r.get(outsider, "http://other/admin/logo").Code)
+}
+
+func TestANarrowRouteOpensAnExceptionUnderAnotherHostAndNothingElse(t *testing.T) {
+	const (
+		broad  = `- {path: '/.*\.php', path_type: Regex, upstream: "x:1"}` + "\n"
+		narrow = `- {path: '/admin/logo/.*\.php', path_type: Regex, upstream: "x:1"}`
+	)
+	targets := []string{"http://other/admin/logo/a.php", "http://other/admin/a.php", "http://other/admin/logo/a.png"}
+	assert.Equal(t, []int{500, 500, 500}, serveFile(t, broad+guardWithLogo).statuses(targets...))
+	assert.Equal(t, []int{200, 500, 500}, serveFile(t, broad+narrow+guardWithLogo).statuses(targets...))
+}
+
 // The routes of the host h have random types and priorities. What a guard gets there is not forwarded
 // under an unknown host, and what an open route gets there is, if the route without a host matches all of that
 // route. No guard publishes a path that the route without a host does not match.

@@ -3,6 +3,7 @@ package site_test
 // The server of ExampleSite_Decide, on a Site that comes from annotated Ingresses.
 
 import (
+	"encoding/json"
 	"fmt"
 	"strings"
 	"testing"
@@ -10,8 +11,10 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/dialects"
 	"github.com/readdress/readdress/route/ingress/manifests"
+	"github.com/readdress/readdress/route/ingress/policy"
 	"github.com/readdress/readdress/route/ingress/site"
 )
 
@@ -62,14 +65,17 @@ func TestAnInvalidRequestLineLeavesNoEarlierDecision(t *testing.T) {
 	assert.Empty(t, c.decision.Location)
 }
 
-func TestTheExampleForwardsNothingPastAPolicy(t *testing.T) {
-	const manifest = `
-kind: Ingress
-metadata: {name: admin, annotations: {nginx.ingress.kubernetes.io/allowlist-source-range: 10.0.0.0/8}}
-spec: {rules: [{http: {paths: [{path: /admin, pathType: Prefix, backend: {service: {name: admin, port: {number: 80}}}}]}}]}`
-	var set manifests.Set
-	require.NoError(t, set.Read("admin.yaml", strings.NewReader(manifest)))
-	s, _ := dialects.Load(&set, nil, &dialects.Options{Handled: []string{"allowlist-source-range"}})
+// An idleGuard stands in for package guard, which would add its dependencies to the go.sum of site's users.
+type idleGuard struct{}
+
+func (idleGuard) Enforce(policy.Spec, *ingress.Cluster) (any, error) { return idleGuard{}, nil }
+
+func TestAGuardOpensARouteButTheExampleForwardsNothingPastItsPolicy(t *testing.T) {
+	var entries []ingress.Entry
+	require.NoError(t, json.Unmarshal([]byte(`[{"upstream": "admin:80", "policies": [{"access": {"allow": ["10.0.0.0/8"]}}]}]`), &entries))
+	s, problems := site.New(entries, &site.Options{Guard: idleGuard{}})
+	require.Empty(t, problems)
 	c := connection{scheme: "http", port: 80}
-	assert.Equal(t, 501, c.decide(s, &requestHead{method: "GET", host: "shop.example", target: "/admin"}).Status)
+	assert.Equal(t, 501, c.decide(s, &requestHead{method: "GET", host: "shop.example", target: "/"}).Status)
+	assert.Zero(t, c.decision.Status, "Decide itself lets the request pass")
 }
