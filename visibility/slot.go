@@ -153,8 +153,7 @@ type override struct {
 
 // An overrideMap holds overrides by client. Most views have only one, which is
 // stored inline. Two or more go in a hash table with linear probing. A Go map would
-// take fewer instructions, but it touches more places in memory, which slows down
-// lookups in a mesh that does not fit the processor's cache.
+// be shorter, but makes lookups in large meshes slower. BenchmarkLookupHost measures those.
 type overrideMap struct {
 	only override
 	many []override // the length is a power of two; at most half full
