@@ -3,8 +3,6 @@ package testcluster
 import (
 	"context"
 	"fmt"
-	"math/rand/v2"
-	"net"
 	"net/http"
 	"os"
 	"os/exec"
@@ -147,24 +145,4 @@ func Probe(ctx context.Context, url string) error {
 		return fmt.Errorf("GET %s: %s", url, response.Status)
 	}
 	return nil
-}
-
-// FreeAddrs returns n unused loopback addresses. Their ports are below the range
-// that the kernel assigns, so no connection takes one while its server starts or
-// restarts. Like httptest.NewServer, it panics if it cannot listen on loopback.
-func FreeAddrs(n int) []string {
-	var addrs []string
-	for failures := 0; len(addrs) < n; {
-		l, err := net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", 15000+rand.IntN(15000)))
-		if err != nil {
-			failures++
-			if failures == 100 {
-				panic("testcluster: " + err.Error())
-			}
-			continue
-		}
-		defer l.Close()
-		addrs = append(addrs, l.Addr().String())
-	}
-	return addrs
 }
