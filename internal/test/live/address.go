@@ -9,7 +9,7 @@ import (
 )
 
 // Linux gives ports from 32768 on to any socket that asks, so one of those could be taken
-// before the program has started.
+// before the program has started. The controller's tests use the ports from 15000 on.
 const firstPort, endPort = 10000, 15000
 
 // ReserveAddr returns a TCP address on loopback for a program that the test will start. Nothing

@@ -1,53 +1,59 @@
 package testcluster
 
 import (
+	"fmt"
+	"math/rand/v2"
 	"net"
 	"sync"
 )
 
-// reservations keeps the garbage collector from closing the connections that reserve ports.
-var reservations struct {
+// These ports are below the range that the kernel assigns, so no connection takes one
+// while its server starts or restarts.
+const firstPort, endPort = 15000, 30000
+
+// locks keeps the garbage collector from closing the sockets that reserve ports.
+var locks struct {
 	sync.Mutex
-	conns []net.Conn
+	sockets []net.PacketConn
 }
 
-// FreeAddrs returns n loopback addresses on which nobody listens. Their ports are
-// reserved until this process ends, so no other test takes one while its server starts
-// or restarts. Like httptest.NewServer, it panics if it cannot listen on loopback.
+// FreeAddrs returns n loopback addresses on which nobody listens. Until this process
+// ends, no other call returns one of them, not even in another process. A server cannot
+// use the same port for UDP, as HTTP/3 would. Like httptest.NewServer, FreeAddrs panics
+// if it cannot listen on loopback.
 func FreeAddrs(n int) []string {
-	addrs := make([]string, n)
-	for i := range addrs {
-		addr, err := reserveAddr()
-		if err != nil {
+	var addrs []string
+	for failures := 0; len(addrs) < n; {
+		addr := fmt.Sprint("127.0.0.1:", firstPort+rand.IntN(endPort-firstPort))
+		err := reserve(addr)
+		if err == nil {
+			addrs = append(addrs, addr)
+			continue
+		}
+		failures++
+		if failures == 100 {
 			panic("testcluster: " + err.Error())
 		}
-		addrs[i] = addr
 	}
 	return addrs
 }
 
-// reserveAddr lets the kernel choose a port, and leaves a connection to it open. The
-// kernel chooses no port that has a connection. A server that asks for the port by its
-// number still gets it, because servers set SO_REUSEADDR in order to restart while their
-// old connections linger.
-func reserveAddr() (string, error) {
-	l, err := net.Listen("tcp", "127.0.0.1:0")
+// reserve fails if addr is reserved or has a listener. The TCP port has to stay free for
+// the server, so the UDP port of the same number serves as the lock.
+func reserve(addr string) error {
+	socket, err := net.ListenPacket("udp", addr)
 	if err != nil {
-		return "", err
+		return err
 	}
-	defer l.Close()
-	addr := l.Addr().String()
-	client, err := net.Dial("tcp", addr)
+	listener, err := net.Listen("tcp", addr)
 	if err != nil {
-		return "", err
+		socket.Close()
+		return err
 	}
-	server, err := l.Accept()
-	if err != nil {
-		client.Close()
-		return "", err
-	}
-	reservations.Lock()
-	defer reservations.Unlock()
-	reservations.conns = append(reservations.conns, client, server)
-	return addr, nil
+	listener.Close()
+
+	locks.Lock()
+	defer locks.Unlock()
+	locks.sockets = append(locks.sockets, socket)
+	return nil
 }
