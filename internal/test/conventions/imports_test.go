@@ -102,8 +102,8 @@ var importRules = []importRule{
 		fix:    "these packages only give types to the library's inspectors: put the code into the owner of the state",
 	},
 	{
-		pkg:    "internal/ingress/indialects internal/ingress/insite route/ingress/internal/iningress route/ingress/internal/inmanifests",
-		module: []string{inspectFolder, "rewrite", "route/ingress", "route/ingress/dialects", "route/ingress/manifests", "route/ingress/site"},
+		pkg:    "internal/ingress/indialects internal/ingress/insite",
+		module: []string{inspectFolder, "rewrite", "route/ingress", "route/ingress/dialects", "route/ingress/site"},
 		deny:   effects,
 		fix:    "these packages only give types to the gateway's inspectors: put the code into the owner of the state",
 	},
@@ -243,6 +243,12 @@ var importRules = []importRule{
 		pkg:    "route/ingress/internal/dialecttest",
 		module: gatewayFoldersAnd(testFolder, "route/ingress", "route/ingress/internal/..."),
 		fix:    "the checks of tables are shared by all dialects: pass the table in",
+	},
+	{
+		pkg:    "route/ingress/internal/iningress route/ingress/internal/inmanifests",
+		module: []string{inspectFolder, "route/ingress", "route/ingress/manifests"},
+		deny:   effects,
+		fix:    "these packages only give types to an inspector: put the code into the owner of the state",
 	},
 	{
 		pkg:    "route/ingress/internal/authurl route/ingress/internal/regular route/ingress/internal/variable",
