@@ -14,6 +14,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net"
 	"net/http"
 	"net/url"
 	"os"
@@ -21,7 +22,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/readdress/readdress/internal/serve/forward"
 	"github.com/readdress/readdress/internal/serve/httpcopy"
+	"github.com/readdress/readdress/internal/serve/httpedit"
 	"github.com/readdress/readdress/internal/serve/nilcheck"
 	"github.com/readdress/readdress/internal/serve/notes"
 )
@@ -53,7 +56,10 @@ func Handler(next http.Handler, done ...func(*http.Request, Record)) http.Handle
 	done = slices.Clone(done)
 	return &httpcopy.Passage{Next: next, HandlerFunc: func(w http.ResponseWriter, r *http.Request) {
 		x := &exchange{url: *r.URL, writer: writer{ResponseWriter: w}, start: time.Now()}
-		x.request = *r.WithContext(x.notes.Open(r.Context()))
+		x.ctx.Context = x.notes.Open(r.Context())
+		x.request = *r.WithContext(&x.ctx)
+		x.ctx.Begin(w)
+		defer x.ctx.End(r)
 		if r.Body != nil && r.Body != http.NoBody {
 			x.body.ReadCloser, x.request.Body = r.Body, &x.body
 		}
@@ -65,6 +71,7 @@ func Handler(next http.Handler, done ...func(*http.Request, Record)) http.Handle
 // An exchange has the state of one request, in one allocation.
 type exchange struct {
 	notes   notes.Notes
+	ctx     forward.LoanContext
 	request http.Request // the copy
 	url     url.URL      // the client's, which the copy does not use
 	body    countedBody
@@ -78,14 +85,26 @@ func (x *exchange) finish(r *http.Request, done []func(*http.Request, Record)) {
 		defer panic(failure) // the stack still shows where it began
 	}
 	rec := Record{URL: &x.url, Pattern: x.request.Pattern, BytesIn: x.body.count.Load(), Start: x.start, Duration: time.Since(x.start)}
-	x.notes.Locked(rec.addFacts)
-	rec.addOutcome(r, &x.writer, failure)
+	var whyBroken error
+	x.notes.Locked(func(f *notes.Facts) {
+		rec.addFacts(f)
+		whyBroken = f.Break
+	})
+	if failure == nil && hasOutlastedWriteTimeout(r, rec.Duration) {
+		x.writer.probe()
+	}
+	rec.addOutcome(&x.request, &x.writer, failure, whyBroken)
 	httpcopy.Release(&x.request, r, r.MultipartForm)
 	if r.Pattern != rec.Pattern {
 		r.Pattern = rec.Pattern
 	}
 	notes.Edit(r, func(f *notes.Facts) { f.Pattern = cmp.Or(rec.Pattern, f.Pattern) })
 	report(done, r, rec)
+}
+
+func hasOutlastedWriteTimeout(r *http.Request, duration time.Duration) bool {
+	server, ok := r.Context().Value(http.ServerContextKey).(*http.Server)
+	return ok && server.WriteTimeout > 0 && duration >= server.WriteTimeout
 }
 
 // report calls the later functions even if the first one panics.
@@ -117,13 +136,12 @@ type aborted struct{ error }
 
 func (a aborted) Unwrap() []error { return []error{a.error, http.ErrAbortHandler} }
 
-// addOutcome describes the response to r, whose handler has panicked with failure, unless that is nil.
-func (rec *Record) addOutcome(r *http.Request, w *writer, failure any) {
-	// The server cancels the context after its own WriteTimeout too, but does not if sendfile finds the client gone.
-	call, _ := errors.AsType[*os.SyscallError](w.err)
-	isCanceled := r.Context().Err() == context.Canceled
-	isFoundGone := call != nil && call.Syscall == "sendfile" && httpcopy.IsHangUp(call)
-	hasLeft := (isCanceled || isFoundGone) && !httpcopy.IsTimeout(w.err)
+// addOutcome describes the response to r, whose handler has panicked with failure, unless that is nil. whyBroken is
+// nil unless a proxy has given up an exchange.
+func (rec *Record) addOutcome(r *http.Request, w *writer, failure any, whyBroken error) {
+	// The server cancels the context after its own WriteTimeout too.
+	hasLeft := (forward.HasClientLeft(r.Context()) || showsClientGone(r, w.err)) && !forward.IsTimeout(w.err)
+	isBroken := failure != nil || w.err != nil
 	rec.Status = cmp.Or(w.status, http.StatusOK)
 	if w.status == 0 && hasLeft {
 		rec.Status = httpcopy.StatusClientLeft
@@ -133,7 +151,11 @@ func (rec *Record) addOutcome(r *http.Request, w *writer, failure any) {
 	switch {
 	case failure != nil && failure != http.ErrAbortHandler:
 		rec.Err = aborted{fmt.Errorf("observehttp: the handler has panicked: %v", failure)}
-	case hasLeft && (failure != nil || w.err != nil || rec.Status == httpcopy.StatusClientLeft):
+	case isBroken && (errors.Is(whyBroken, forward.ErrSlowUpload) || errors.Is(whyBroken, forward.ErrSlowDownload)):
+		rec.Err = whyBroken
+	case isBroken && whyBroken != nil:
+		rec.Err = aborted{whyBroken}
+	case hasLeft && (isBroken || rec.Status == httpcopy.StatusClientLeft):
 		rec.Err = context.Canceled
 	case w.err != nil:
 		rec.Err = aborted{fmt.Errorf("observehttp: the response has broken off: %w", httpcopy.WithoutURL(w.err))}
@@ -146,4 +168,17 @@ func (rec *Record) addOutcome(r *http.Request, w *writer, failure any) {
 	if r.Method == http.MethodConnect && rec.Status == http.StatusTemporaryRedirect {
 		rec.Pattern = "" // a ServeMux has put the client's path there, which is not safe as a label
 	}
+}
+
+// showsClientGone reports whether a write has failed because the client has left, in the two cases in which the server
+// may not have canceled the context by then: after sendfile, and in HTTP/2.
+func showsClientGone(r *http.Request, err error) bool {
+	if call, ok := errors.AsType[*os.SyscallError](err); ok && call.Syscall == "sendfile" {
+		return httpedit.IsHangUp(call)
+	}
+	if r.ProtoMajor < 2 || err == nil {
+		return false
+	}
+	op, isOfNetwork := errors.AsType[*net.OpError](err)
+	return isOfNetwork && op.Op == "write" || err.Error() == "client disconnected" // HTTP/2 exports no such error
 }

@@ -10,11 +10,10 @@ import (
 	"net/url"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
-	"unicode/utf8"
 
 	"github.com/readdress/readdress/internal/serve/httpcopy"
+	"github.com/readdress/readdress/internal/text/logtext"
 )
 
 // Log returns a function for [Handler] that writes one line for each request, with the message "request". The
@@ -84,15 +83,13 @@ func appendDetails(line []slog.Attr, rec *Record) []slog.Attr {
 	return append(line, text("rules", strings.Join(rules, ", ")))
 }
 
-const maxValueLength = 1024
-
 // sessionID matches the parameter in which Java's servers put a session, and captures its name.
 var sessionID = regexp.MustCompile(`(?i)((?:;|%3B)jsessionid(?:=|%3D))[^/;]*`)
 
 func path(key string, u *url.URL) slog.Attr {
 	escaped := httpcopy.EscapedPath(u, "")
 	if strings.Contains(escaped, ";") || strings.Contains(escaped, "%3") {
-		escaped = sessionID.ReplaceAllString(escaped[:min(len(escaped), maxValueLength)], "$1")
+		escaped = sessionID.ReplaceAllString(escaped[:min(len(escaped), logtext.MaxLength)], "$1")
 	}
 	return text(key, escaped)
 }
@@ -101,18 +98,13 @@ func path(key string, u *url.URL) slog.Attr {
 var quotation = regexp.MustCompile(`"(?:[^"\\]|\\.?)*"?`)
 
 func unquoted(key, message string) slog.Attr {
-	return text(key, quotation.ReplaceAllString(message[:min(len(message), maxValueLength)], "…"))
+	return text(key, quotation.ReplaceAllString(message[:min(len(message), logtext.MaxLength)], "…"))
 }
 
-// text escapes value as in a Go string if it could end a line or command a terminal. An empty value gives no key.
+// text gives no key for an empty value.
 func text(key, value string) slog.Attr {
 	if value == "" {
 		return slog.Attr{}
 	}
-	value = value[:min(len(value), maxValueLength)]
-	if strings.ContainsFunc(value, func(c rune) bool { return !strconv.IsPrint(c) || c == utf8.RuneError }) {
-		quoted := strconv.Quote(value)
-		value = strings.ToValidUTF8(quoted[1:min(len(quoted)-1, 1+maxValueLength)], "")
-	}
-	return slog.String(key, value)
+	return slog.String(key, logtext.Printable(value))
 }

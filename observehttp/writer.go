@@ -30,6 +30,8 @@ type writer struct {
 	status int // 0 until a final one is sent
 	count  int64
 	err    error // of the first call that could not send its part of the response
+
+	isHijacked bool
 }
 
 func (w *writer) WriteHeader(status int) {
@@ -73,10 +75,18 @@ func (w *writer) FlushError() error {
 	return err
 }
 
+// probe finds out whether the client can still be written to. A short response fits into the server's buffer even
+// after the deadline, and a handler may have moved that.
+func (w *writer) probe() {
+	if w.err == nil && !w.isHijacked {
+		w.Flush()
+	}
+}
+
 func (w *writer) Hijack() (net.Conn, *bufio.ReadWriter, error) {
 	conn, buffered, err := httpedit.Hijack(w.ResponseWriter)
 	if err == nil {
-		w.status = cmp.Or(w.status, http.StatusSwitchingProtocols)
+		w.status, w.isHijacked = cmp.Or(w.status, http.StatusSwitchingProtocols), true
 	}
 	return conn, buffered, err
 }

@@ -39,7 +39,7 @@ func removeClientClaims(header http.Header, isTrusted bool, peer string) {
 	for name, values := range header {
 		isOfBalancer := isAliasOfAny(name, balancerHeaders)
 		switch {
-		case isPathHeader(name), (isOfBalancer || beginsLikeForwarded(name)) && strings.ContainsFunc(name, isUnusualInName):
+		case isPathHeader(name), (isOfBalancer || beginsLikeForwarded(name)) && isUnusualName(name):
 			delete(header, name)
 		case !isOfBalancer, isTrusted:
 		case strings.EqualFold(name, realIP) && peer != "": // a middleware may have set it, and the backend needs it then
@@ -50,16 +50,34 @@ func removeClientClaims(header http.Header, isTrusted bool, peer string) {
 	}
 }
 
-func isUnusualInName(c rune) bool { return c != '-' && !isAlphanumeric(byte(c)) }
+// isUsualInName has the letters, the digits and the hyphen.
+var isUsualInName = func() (table [256]bool) {
+	for c := range table {
+		table[c] = c == '-' || isAlphanumeric(byte(c))
+	}
+	return table
+}()
+
+func isUnusualName(name string) bool {
+	for i := range len(name) {
+		if !isUsualInName[name[i]] {
+			return true
+		}
+	}
+	return false
+}
 
 var errRivalSpellings = fmt.Errorf("rewritehttp: a header has two spellings with different values: %w", rewrite.ErrRefused)
 
 // hasRivalSpellings reports whether a name such as X_User has other values than one that a backend may confuse it
 // with. Dropping all such names instead would lose data, such as X-Amz-Meta-File_name.
 func hasRivalSpellings(header http.Header) bool {
-	unusual := map[string][]string{} // by their folded names
+	var unusual map[string][]string // by their folded names
 	for name, values := range header {
-		if strings.ContainsFunc(name, isUnusualInName) {
+		if isUnusualName(name) {
+			if unusual == nil {
+				unusual = map[string][]string{}
+			}
 			unusual[string(token.Fold(nil, name))] = values
 		}
 	}

@@ -64,6 +64,7 @@ func Handler(p *rewrite.Program, in *rewrite.Input, next http.Handler, more ...s
 		x := new(exchange)
 		x.mount.Record.Program, x.mount.Record.Hook = p, rewrite.AfterLocation
 		rewritten := x.begin(w, r, &c, oldPath, headers)
+		defer x.mount.Loan.End(r)
 		defer httpcopy.Release(rewritten, r, r.MultipartForm)
 		defer x.writer.Finish()
 		next.ServeHTTP(&x.writer, rewritten)
@@ -85,7 +86,7 @@ type exchange struct {
 }
 
 // begin records a change to r, and returns the request for the next handler.
-func (x *exchange) begin(w http.ResponseWriter, r *http.Request, c *Change, oldPath string, headers headerList) *http.Request {
+func (x *exchange) begin(w http.ResponseWriter, r *http.Request, c *Change, oldPath string, headers *headerList) *http.Request {
 	rewritten := x.mount.Copy(r, (*httpcopy.Change)(c), oldPath)
 	rewritten.RequestURI = requestURI(&c.After, r.RequestURI)
 	if httpcopy.ClaimsHTTPS(r) { // without the request line, it would look like the word of a middleware
@@ -93,6 +94,7 @@ func (x *exchange) begin(w http.ResponseWriter, r *http.Request, c *Change, oldP
 	}
 	x.readHeader(rewritten)
 
+	x.mount.Loan.Begin(w)
 	x.writer.w, x.writer.headers = w, headers
 	x.writer.begin(x)
 	return rewritten

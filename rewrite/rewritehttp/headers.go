@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/readdress/readdress/internal/inspect/inrewrite"
+	"github.com/readdress/readdress/internal/serve/forward"
 	"github.com/readdress/readdress/internal/serve/httpcopy"
 	"github.com/readdress/readdress/internal/serve/httpedit"
 	"github.com/readdress/readdress/internal/serve/notes"
@@ -80,7 +81,6 @@ func ModifyResponse(inverse func(*http.Response) rewrite.Inverse, more ...string
 	}
 	headers := mappedHeaders(more)
 	return func(res *http.Response) error {
-		claimBody(res.Request)
 		delete(res.Header, "Alt-Svc")
 		httpedit.PreventSniffing(res)
 		addVary(res)
@@ -92,7 +92,7 @@ func ModifyResponse(inverse func(*http.Response) rewrite.Inverse, more ...string
 		if res.StatusCode == http.StatusSwitchingProtocols && res.Request != nil {
 			mapForOuterMounts(res)
 		}
-		return settleUpload(res)
+		return forward.Settle(res)
 	}
 }
 
@@ -166,15 +166,19 @@ var defaultHeaders = headerList{
 	{name: "Link", kind: rewrite.MapLocation, isPassive: true},
 }
 
-// mappedHeaders returns the default headers and those in more, each once.
-func mappedHeaders(more []string) headerList {
+// mappedHeaders returns the default headers and those in more, each once. A pointer leaves room in the
+// allocation of a Handler.
+func mappedHeaders(more []string) *headerList {
+	if len(more) == 0 {
+		return &defaultHeaders
+	}
 	headers := defaultHeaders
 	for _, name := range more {
 		h := headerNamed(http.CanonicalHeaderKey(name))
 		headers = slices.DeleteFunc(slices.Clone(headers), func(has mappedHeader) bool { return has.name == h.name })
 		headers = append(headers, h)
 	}
-	return headers
+	return &headers
 }
 
 // anyIn reports whether header has a value that may have to be mapped at the place of rec. If that is nil, no mark counts.

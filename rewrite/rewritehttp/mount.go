@@ -88,7 +88,7 @@ type mount struct {
 	prefix  string // as it was written, without a final slash
 	program *rewrite.Program
 	next    http.Handler
-	headers headerList
+	headers *headerList
 }
 
 func (m *mount) ServeHTTP(w http.ResponseWriter, r *http.Request) {
@@ -111,6 +111,7 @@ func (m *mount) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	x := new(exchange)
 	rewritten := x.begin(w, r, &c, oldPath, m.headers)
 	rewritten.Pattern = "" // so that what it has afterwards is from next
+	defer x.mount.Loan.End(r)
 	defer m.release(rewritten, r, r.MultipartForm)
 	defer x.writer.Finish()
 	m.next.ServeHTTP(&x.writer, rewritten)

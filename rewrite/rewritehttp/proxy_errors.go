@@ -6,13 +6,16 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"log"
 	"net/http"
 	"net/http/httputil"
 	"net/url"
 
+	"github.com/readdress/readdress/internal/serve/forward"
 	"github.com/readdress/readdress/internal/serve/httpcopy"
 	"github.com/readdress/readdress/internal/serve/notes"
+	"github.com/readdress/readdress/internal/text/logtext"
 	"github.com/readdress/readdress/rewrite"
 )
 
@@ -51,27 +54,30 @@ func answerError(proxy *httputil.ReverseProxy, w http.ResponseWriter, r *http.Re
 	if proxy.Director != nil && proxy.Rewrite != nil {
 		err = errDirector
 	}
-	err = cmp.Or(httpcopy.CheckUpgrade(r.Header), err)
+	err = cmp.Or(httpcopy.CheckUpgrade(r.Header), forward.Cause(r, err))
 	notes.Fail(r, err)
 	status := statusOfError(r, err)
 	if status >= http.StatusInternalServerError {
-		sent := url.URL{Scheme: r.URL.Scheme, Host: r.URL.Host, Path: r.URL.Path, RawPath: r.URL.RawPath}
-		cmp.Or(proxy.ErrorLog, log.Default()).Printf("rewritehttp: %d for %s %.256q: %v", status, r.Method, sent.String(), httpcopy.WithoutURL(err))
+		line := fmt.Sprintf("rewritehttp: %d for %.32s %.128s from %s: %v", status, r.Method, httpcopy.PathForLog(r), r.URL.Host, httpcopy.WithoutURL(err))
+		cmp.Or(proxy.ErrorLog, log.Default()).Print(logtext.Printable(line))
 	}
+	forward.Abandon(w, r)
 	http.Error(w, cmp.Or(http.StatusText(status), "Client Closed Request"), status)
 }
 
 // statusOfError also asks the context, since a transport may report its end as any error.
 func statusOfError(r *http.Request, err error) int {
 	_, isTooLarge := errors.AsType[*http.MaxBytesError](err)
-	switch ended := r.Context().Err(); {
+	switch {
+	case errors.Is(err, forward.ErrSlowUpload):
+		return http.StatusRequestTimeout
 	case errors.Is(err, rewrite.ErrRefused), httpcopy.RefusalOf(r) != nil:
 		return http.StatusBadRequest
 	case isTooLarge:
 		return http.StatusRequestEntityTooLarge
-	case ended == context.Canceled:
+	case forward.HasClientLeft(r.Context()):
 		return httpcopy.StatusClientLeft
-	case ended == context.DeadlineExceeded, httpcopy.IsTimeout(err):
+	case r.Context().Err() == context.DeadlineExceeded, forward.IsTimeout(err):
 		return http.StatusGatewayTimeout
 	}
 	return http.StatusBadGateway

@@ -26,7 +26,7 @@ func TestNewProxyAnswersAndLogsErrors(t *testing.T) {
 	cancel()
 	expired, cancel := context.WithDeadlineCause(t.Context(), time.Time{}, errors.New("too slow"))
 	defer cancel()
-	const sent = `GET "http://web/site/a%2Fb"`
+	const sent = "GET /a%2Fb from web"
 	for _, c := range []struct {
 		ctx            context.Context
 		err            error

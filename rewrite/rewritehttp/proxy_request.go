@@ -3,19 +3,24 @@ package rewritehttp
 // What NewProxy makes of a request.
 
 import (
+	"fmt"
+	"net/http"
 	"net/http/httputil"
 	"net/url"
+	"slices"
 	"strings"
 
+	"github.com/readdress/readdress/internal/serve/forward"
 	"github.com/readdress/readdress/internal/serve/httpcopy"
 	"github.com/readdress/readdress/internal/serve/notes"
+	"github.com/readdress/readdress/internal/text/token"
 	"github.com/readdress/readdress/rewrite"
 )
 
 // prepare is the proxy's Rewrite function. It changes pr.Out in place, in case a caller's own function,
 // which wraps this one, holds that pointer.
 func prepare(pr *httputil.ProxyRequest, target *url.URL) {
-	err := checkConnection(pr.In.Header)
+	err := checkRequest(pr)
 	if err == nil {
 		err = prepareURL(pr, target)
 	}
@@ -24,9 +29,54 @@ func prepare(pr *httputil.ProxyRequest, target *url.URL) {
 		return
 	}
 	replaceForwarded(pr)
-	secureConnection(pr)
-	wrapBody(pr)
+	withdrawH2C(pr.Out.Header)
+	forward.SecureConnection(pr)
+	forward.WrapUpload(pr)
 	*pr.Out = *pr.Out.WithContext(notes.Begin(pr.Out, "", pr.Out.URL))
+}
+
+var (
+	errConnectionNamesHeader = fmt.Errorf("rewritehttp: Connection names a header that is not hop-by-hop: %w", rewrite.ErrRefused)
+	errInvalidName           = fmt.Errorf("rewritehttp: the method or the name of a trailer is invalid: %w", rewrite.ErrRefused)
+)
+
+// connectionOptions are what Connection may name: its own options, and the headers that end at a proxy anyway.
+var connectionOptions = []string{
+	"close", "Keep-Alive", "Upgrade", "HTTP2-Settings", "TE", "Trailer", "Transfer-Encoding",
+	"Connection", "Proxy-Connection", "Proxy-Authenticate", "Proxy-Authorization",
+}
+
+// checkRequest refuses a request from which httputil has removed another header because Connection names it.
+// A middleware may have set that header. Putting it back could undo a deletion in the caller's Rewrite.
+// It also refuses the names that a server accepts but no transport sends.
+func checkRequest(pr *httputil.ProxyRequest) error {
+	for _, line := range pr.In.Header["Connection"] {
+		for name := range strings.SplitSeq(line, ",") {
+			name = strings.TrimSpace(name)
+			isOption := slices.ContainsFunc(connectionOptions, func(option string) bool { return strings.EqualFold(name, option) })
+			if !isOption && len(pr.In.Header.Values(name)) > 0 {
+				return errConnectionNamesHeader
+			}
+		}
+	}
+	for name := range pr.Out.Trailer {
+		if !token.Is(name) {
+			return errInvalidName
+		}
+	}
+	if token.Bad(pr.Out.Method) >= 0 {
+		return errInvalidName
+	}
+	return nil
+}
+
+// withdrawH2C removes an offer to upgrade to HTTP/2, whose tunnel would pass no rule. httputil has left at most one.
+func withdrawH2C(header http.Header) {
+	isH2C := func(offer string) bool { return strings.EqualFold(strings.TrimSpace(offer), "h2c") }
+	if offers := header["Upgrade"]; len(offers) > 0 && slices.ContainsFunc(strings.Split(offers[0], ","), isH2C) {
+		delete(header, "Upgrade")
+		delete(header, "Connection")
+	}
 }
 
 // prepareURL gives pr.Out the URL that the backend gets. An error is a refusal.

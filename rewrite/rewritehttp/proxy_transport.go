@@ -4,9 +4,12 @@ package rewritehttp
 
 import (
 	"net/http"
+	"net/http/httptrace"
+	"net/textproto"
 	"sync"
 	"time"
 
+	"github.com/readdress/readdress/internal/serve/forward"
 	"github.com/readdress/readdress/internal/serve/httpcopy"
 	"github.com/readdress/readdress/internal/serve/notes"
 )
@@ -35,12 +38,12 @@ import (
 // the ReadTimeout of your server, or call SetReadDeadline of an [http.ResponseController]. A deadline of the
 // request's context does not end that wait.
 func NewProxyTransport() *ProxyTransport {
-	return &ProxyTransport{&http.Transport{
-		DialContext:           dialBackend,
+	return &ProxyTransport{Transport: &http.Transport{
+		DialContext:           forward.Dial,
 		TLSHandshakeTimeout:   10 * time.Second,
 		DisableCompression:    true,
 		MaxIdleConnsPerHost:   1024,
-		IdleConnTimeout:       time.Minute,
+		IdleConnTimeout:       1500 * time.Millisecond,
 		ForceAttemptHTTP2:     true,
 		ExpectContinueTimeout: time.Second,
 	}}
@@ -65,10 +68,21 @@ func NewProxyTransport() *ProxyTransport {
 //
 // To pass interim responses on, give the proxy the field Transport instead, which does none of this. Then set the headers of
 // your middleware in ModifyResponse, and do not put the proxy inside a TimeoutHandler, which would turn an error into 200.
-type ProxyTransport struct{ *http.Transport }
+type ProxyTransport struct {
+	*http.Transport
 
-// Clone returns a deep copy of t, which withholds interim responses too.
-func (t *ProxyTransport) Clone() *ProxyTransport { return &ProxyTransport{t.Transport.Clone()} }
+	// MaxSenderPause is how long a peer may send nothing of a body that it owes. That is one with a declared length, or
+	// an HTTP/1 upload that no stream answers. 0 means one minute, and a negative value no limit.
+	MaxSenderPause time.Duration
+	// MaxReceiverPause is how long a peer may take nothing of a body. It also replaces MaxSenderPause for an HTTP/2
+	// upload. 0 means ten minutes, and a negative value no limit.
+	MaxReceiverPause time.Duration
+}
+
+// Clone returns a deep copy of t, which is a ProxyTransport too.
+func (t *ProxyTransport) Clone() *ProxyTransport {
+	return &ProxyTransport{t.Transport.Clone(), t.MaxSenderPause, t.MaxReceiverPause}
+}
 
 // RoundTrip implements [http.RoundTripper].
 func (t *ProxyTransport) RoundTrip(r *http.Request) (res *http.Response, err error) {
@@ -87,45 +101,20 @@ func (t *ProxyTransport) RoundTrip(r *http.Request) (res *http.Response, err err
 		observed := notes.Begin(r, "", r.URL)
 		defer func() { notes.End(observed, r.URL, res, err) }()
 	}
-	if login := httpcopy.LoginOf(r.Header); login != httpcopy.NoLogin {
-		return t.forwardLogin(r, login)
-	}
-	return t.forward(r)
+	return forward.Sender{
+		Transport: t.Transport, MaxSenderPause: t.MaxSenderPause, MaxReceiverPause: t.MaxReceiverPause,
+		Interim: callersInterimHook(r), Report: notes.Break,
+	}.Send(r)
 }
 
-// forward sends a request that a proxy has made.
-func (t *ProxyTransport) forward(r *http.Request) (*http.Response, error) {
-	send := t.send
-	if mayStall(r) {
-		send = t.sendWatched
-	}
-	u := uploadOf(r)
-	isUpload := u != nil && u.isSentBy(r)
-	if isUpload {
-		u.beginAttempt()
-	}
-	res, err := send(withholdInterim(r))
-	if err != nil {
-		if isUpload {
-			u.release()
+// callersInterimHook returns the Got1xxResponse that r had before httputil joined it with its own, or nil.
+func callersInterimHook(r *http.Request) func(int, textproto.MIMEHeader) error {
+	if out, ok := r.Context().Value(httpcopy.OutKey{}).(**http.Request); ok {
+		if trace := httptrace.ContextClientTrace((*out).Context()); trace != nil {
+			return trace.Got1xxResponse
 		}
-		return nil, err
 	}
-	if _, isDirect := r.Body.(*upload); isUpload && isDirect && len(r.Header["Expect"]) == 0 {
-		u.claim() // the response can overtake the first read
-	}
-	if isUpload {
-		u.follow(res)
-	}
-	res.Request = r
-	return res, nil
-}
-
-func (t *ProxyTransport) send(r *http.Request) (*http.Response, error) {
-	if len(r.Header["Expect"]) > 0 && hasBody(r) {
-		return t.sendExpecting(r)
-	}
-	return t.Transport.RoundTrip(r)
+	return nil
 }
 
 // sharedTransport hides the transport of all proxies, so that nobody can change it for the others.

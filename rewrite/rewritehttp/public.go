@@ -77,12 +77,15 @@ func (p *public) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if len(w.Header()) > 0 {
 		x.outer = w.Header().Clone()
 	}
-	x.writer.w, x.writer.finisher = w, x
+	x.writer.w, x.writer.finisher, x.writer.headers = w, x, &noHeaders
 	passed := httpcopy.WithPublic(r, p.kinds)
 	defer httpcopy.ReleaseUnchanged(passed, r, r.MultipartForm)
 	defer x.writer.Finish()
 	p.next.ServeHTTP(&x.writer, passed)
 }
+
+// noHeaders is the list of a writer that maps none itself.
+var noHeaders headerList
 
 // A publicExchange is the state of one request in Public.
 type publicExchange struct {

@@ -192,7 +192,7 @@ func TestOnlyAFailureOfTheClientsOwnBodyIsRefused(t *testing.T) {
 			}{
 				"broken":         {failure: assert.AnError, want: "400"},
 				"too large":      {failure: new(http.MaxBytesError), want: "413"},
-				"too slow":       {failure: os.ErrDeadlineExceeded, want: "504"},
+				"too slow":       {failure: os.ErrDeadlineExceeded, want: "408"},
 				"left":           {failure: io.ErrUnexpectedEOF, leaves: true, want: "499"},
 				"closed by us":   {failure: http.ErrBodyReadAfterClose, want: "502"},
 				"of the program": {failure: assert.AnError, isSubstitute: true, want: "502"},

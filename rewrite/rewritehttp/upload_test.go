@@ -332,11 +332,16 @@ func TestDiscardingAnUploadHasALimit(t *testing.T) {
 					_, err = io.WriteString(client, "x")
 				}
 			}()
-			w, start := httptest.NewRecorder(), time.Now()
+			w, start, modify := httptest.NewRecorder(), time.Now(), proxy.ModifyResponse
+			proxy.ModifyResponse = func(res *http.Response) error {
+				err := modify(res)
+				assert.InDelta(t, c.want, time.Since(start), float64(200*time.Millisecond), name)
+				return err
+			}
 			ctx, cancel := context.WithTimeout(t.Context(), c.deadline)
 			defer cancel()
 			proxy.ServeHTTP(w, httptest.NewRequestWithContext(ctx, "PUT", "/", body))
-			assert.InDelta(t, c.want, time.Since(start), float64(200*time.Millisecond), name)
+			assert.Less(t, time.Since(start), 2*c.want+200*time.Millisecond, "%s: the rest gets as long again behind the page", name)
 			assert.Equal(t, http.Header{"Connection": {"close"}, "Content-Length": {"2"}}, w.Header(), name)
 			assert.True(t, w.Flushed, name)
 			body.Close()

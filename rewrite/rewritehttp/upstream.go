@@ -3,11 +3,14 @@ package rewritehttp
 // Sending a request to an upstream.
 
 import (
+	"context"
 	"net/http"
+	"net/http/httptrace"
 	"net/http/httputil"
 	"net/url"
 	"strings"
 
+	"github.com/readdress/readdress/internal/serve/forward"
 	"github.com/readdress/readdress/internal/serve/httpcopy"
 )
 
@@ -41,17 +44,20 @@ import (
 // Out.Host is empty. To avoid that, use a target without a path and add the
 // prefix with a rule.
 func SetUpstream(pr *httputil.ProxyRequest, target *url.URL) {
-	if refusal := checkConnection(pr.In.Header); refusal != nil {
+	if refusal := checkRequest(pr); refusal != nil {
 		makeUnsendable(pr.Out, refusal)
 		return
 	}
 	restoreQuery(pr)
 	sendTo(pr, target)
-	secureConnection(pr)
+	withdrawH2C(pr.Out.Header)
+	forward.SecureConnection(pr)
 	if pr.In.ProtoMajor < 2 {
-		wrapUpload(pr)
+		forward.WrapUpload(pr)
 	}
-	rememberTrace(pr)
+	if ctx := pr.Out.Context(); httptrace.ContextClientTrace(ctx) != nil { // which callersInterimHook has to find
+		*pr.Out = *pr.Out.WithContext(context.WithValue(ctx, httpcopy.OutKey{}, &pr.Out))
+	}
 }
 
 // restoreQuery gives pr.Out the exact query of pr.In, under the conditions that SetUpstream names.

@@ -27,7 +27,7 @@ import (
 type ResponseWriter struct {
 	w        http.ResponseWriter
 	finisher finisher // nil once the header is mapped
-	headers  headerList
+	headers  *headerList
 	outer    http.Header // the values that are already meant for the client
 }
 
@@ -75,7 +75,7 @@ func (w *ResponseWriter) mapHeader(at place, inverse func() rewrite.Inverse) {
 	header := w.Header()
 	w.headers.apply(header, w.outer, at, func() rewrite.Inverse {
 		// A handler may assign the same slice to the header of every response.
-		for _, h := range w.headers {
+		for _, h := range *w.headers {
 			if values, ok := header[h.name]; ok {
 				header[h.name] = slices.Clone(values)
 			}

@@ -12,6 +12,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/readdress/readdress/internal/serve/forward"
 	"github.com/readdress/readdress/internal/serve/httpcopy"
 	"github.com/readdress/readdress/internal/serve/notes"
 	"github.com/readdress/readdress/rewrite"
@@ -29,6 +30,7 @@ type attempt struct {
 	server *server
 	proxy  httputil.ReverseProxy // a copy of the server's, whose functions belong to this attempt
 	trace  httptrace.ClientTrace
+	ctx    forward.LoanContext
 	in     http.Request // a copy of the original, with the trace
 
 	// If a server crashes on a reused connection, net/http may dial again, so both of these can hold.
@@ -46,8 +48,10 @@ func (r request) send(w http.ResponseWriter, t turn) {
 	a := &attempt{request: r, server: t.server, proxy: *t.server.proxy, began: time.Now(), answers: t.server.silence.answers.Load()}
 	a.proxy.ModifyResponse, a.proxy.ErrorHandler = a.receive, a.fail
 	a.trace.GetConn, a.trace.GotConn = a.getConn, a.gotConn
-	ctx := notes.Begin(r.original, t.server.version, nil)
-	a.in = *r.original.WithContext(httptrace.WithClientTrace(ctx, &a.trace))
+	a.ctx.Context = notes.Begin(r.original, t.server.version, nil)
+	a.ctx.Begin(w)
+	defer a.ctx.End(r.original)
+	a.in = *r.original.WithContext(httptrace.WithClientTrace(&a.ctx, &a.trace))
 	if r.body != nil {
 		a.in.Body = r.body
 	}
@@ -132,7 +136,7 @@ func (a *attempt) turnAfter(out *http.Request, failure error, wasReceived bool) 
 	if wasReceived {
 		a.receivers++
 	}
-	if wasReceived && httpcopy.IsTimeout(failure) {
+	if wasReceived && forward.IsTimeout(failure) {
 		if a.hasServedOthers() { // so it is the request that is slow, and it would be as slow elsewhere
 			return turn{}
 		}

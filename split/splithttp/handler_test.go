@@ -324,7 +324,7 @@ func TestAClientThatIsTooSlowSilencesNoServer(t *testing.T) {
 	var logged strings.Builder
 	proxy := echoingProxy(t)
 	proxy.ErrorLog = log.New(&logged, "", 0)
-	assert.Equal(t, "504", outcome(inOrder(t, proxy), httptest.NewRequest("POST", "/", iotest.ErrReader(os.ErrDeadlineExceeded))))
+	assert.Equal(t, "408", outcome(inOrder(t, proxy), httptest.NewRequest("POST", "/", iotest.ErrReader(os.ErrDeadlineExceeded))))
 	assert.NotContains(t, logged.String(), "silent")
 }
 

@@ -12,6 +12,8 @@ import (
 	"slices"
 	"sync/atomic"
 	"time"
+
+	"github.com/readdress/readdress/internal/text/logtext"
 )
 
 const pauseLength = time.Second
@@ -180,5 +182,5 @@ func (s *server) String() string {
 }
 
 func (s *server) logf(format string, args ...any) {
-	cmp.Or(s.proxy.ErrorLog, log.Default()).Printf(format, args...)
+	cmp.Or(s.proxy.ErrorLog, log.Default()).Print(logtext.Printable(fmt.Sprintf(format, args...)))
 }

@@ -6,7 +6,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net"
 	"net/http"
 	"net/url"
 	"strings"
@@ -47,8 +46,15 @@ func CheckUpgrade(header http.Header) error {
 	return nil
 }
 
-// IsTimeout reports whether a transport's error is a timeout.
-func IsTimeout(err error) bool {
-	failure, isOfNetwork := errors.AsType[net.Error](err)
-	return isOfNetwork && failure.Timeout()
+// PathForLog returns the path that the client of a proxy's request has asked for. It ends before any parameter, such
+// as ;jsessionid, which can be a secret.
+func PathForLog(r *http.Request) string {
+	path := SentURL(r).Path
+	if first := RecordOf(r).First(); first != nil && beforeMounts(r).RequestURI == "" { // r has only the backend's URL
+		path = first.Before.Path
+	}
+	for _, semicolon := range []string{";", "%3B", "%3b"} {
+		path, _, _ = strings.Cut(path, semicolon)
+	}
+	return path
 }

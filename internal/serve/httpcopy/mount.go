@@ -17,6 +17,7 @@ import (
 	"net/http"
 	"sync/atomic"
 
+	"github.com/readdress/readdress/internal/serve/forward"
 	"github.com/readdress/readdress/rewrite"
 )
 
@@ -28,6 +29,8 @@ type Mount struct {
 	// The Host after the rewrite, and the Referer. They are saved here, because the next handler may change
 	// its request, even from another goroutine.
 	NewHost, Referer string
+
+	Loan forward.Loan // of the mount's writer
 
 	hop atomic.Pointer[Hop]
 }

@@ -11,6 +11,7 @@ import (
 	"net/http"
 	"sync/atomic"
 
+	"github.com/readdress/readdress/internal/serve/forward"
 	"github.com/readdress/readdress/rewrite"
 )
 
@@ -138,6 +139,8 @@ func (rec *Record) Value(key any) any {
 		return rec
 	case key == publicKindsKey{} && rec.IsOfMount(): // a rewritehttp.Public outside a mount does not apply inside it
 		return nil
+	case key == forward.LoanKey{} && rec.IsOfMount():
+		return rec.mount.Loan.Outermost(rec.Context)
 	}
 	return rec.copyContext.Value(key)
 }

@@ -30,6 +30,7 @@ type Facts struct {
 	Runs           []Run
 	Tries          []*Try // the last maxTries
 	Err            error
+	Break          error // why a proxy has given up an exchange, which explains a response that has broken off
 }
 
 const maxTries = 64
@@ -177,6 +178,9 @@ func Fail(r *http.Request, err error) {
 	End(r.Context(), to, nil, cause)
 	Edit(r, func(f *Facts) { f.Err = httpcopy.WithoutURL(cause) })
 }
+
+// Break notes why a proxy has given up the exchange of r.
+func Break(r *http.Request, cause error) { Edit(r, func(f *Facts) { f.Break = cause }) }
 
 // Refuse notes err, and answers 400 with its text.
 func Refuse(w http.ResponseWriter, r *http.Request, err error) {

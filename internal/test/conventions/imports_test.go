@@ -90,6 +90,12 @@ var importRules = []importRule{
 		fix:      "these packages only parse bytes: let the caller open files and interpret values",
 	},
 	{
+		pkg:    "internal/serve/forward",
+		module: []string{"internal/serve/httpedit", "rewrite"},
+		deny:   []string{"log/..."},
+		fix:    "forward has connections, bodies and time, and reports through its Sender: leave URLs, headers and logs to rewritehttp",
+	},
+	{
 		pkg:    serveFolder,
 		module: []string{serveFolder, textFolder, "rewrite"},
 		deny:   []string{"log/...", "os/..."},

@@ -18,7 +18,7 @@ import (
 
 	"golang.org/x/net/http/httpguts"
 
-	"github.com/readdress/readdress/internal/serve/httpcopy"
+	"github.com/readdress/readdress/internal/serve/forward"
 )
 
 func (x *exchange) sendHTTP1(ctx context.Context) (o outcome) {
@@ -55,7 +55,7 @@ func (x *exchange) encode() error {
 	if !httpguts.ValidHeaderFieldName(method) || !httpguts.ValidHostHeader(host) {
 		return fmt.Errorf("sitehttp: invalid method %q or host %q", method, host)
 	}
-	header, x.closes = httpcopy.CloseAfterOffer(header, x.r.ContentLength != 0)
+	header, x.closes = forward.CloseAfterOffer(header, x.r.ContentLength != 0)
 	b := append(append(x.wire[:0], method...), ' ')
 	b = append(x.target.URL.AppendTarget(b), " HTTP/1.1\r\n"...)
 	b, err := appendFields(appendField(b, "Host", host), header)

@@ -12,7 +12,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/readdress/readdress/internal/serve/httpcopy"
+	"github.com/readdress/readdress/internal/serve/forward"
 )
 
 const (
@@ -66,7 +66,7 @@ func (d destination) tlsConfig(protocols ...string) *tls.Config {
 
 // logsIn reports whether the request's credentials may authenticate the connection,
 // so that the backend would take later requests on it for the same user's.
-func (x *exchange) logsIn() bool { return httpcopy.LoginOf(x.header) != httpcopy.NoLogin }
+func (x *exchange) logsIn() bool { return forward.LoginOf(x.header) != forward.NoLogin }
 
 // idleTime returns how long a connection may wait for a request after a response. It
 // ends before the time that the backend announces, or the two could cross.

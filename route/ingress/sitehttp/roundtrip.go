@@ -16,7 +16,7 @@ import (
 
 	"golang.org/x/net/http2"
 
-	"github.com/readdress/readdress/internal/serve/httpcopy"
+	"github.com/readdress/readdress/internal/serve/forward"
 	"github.com/readdress/readdress/rewrite/rewritehttp"
 )
 
@@ -89,7 +89,7 @@ func (x *exchange) outgoing(t *trip, trace *httptrace.ClientTrace) *http.Request
 		ProtoMinor: 1,
 		Header:     x.requestHeader().Clone(),
 	}
-	out.Header, out.Close = httpcopy.CloseAfterOffer(out.Header, x.r.ContentLength != 0)
+	out.Header, out.Close = forward.CloseAfterOffer(out.Header, x.r.ContentLength != 0)
 	out = rewritehttp.With(out.WithContext(httptrace.WithClientTrace(t.ctx, trace)), x.target.URL)
 	if _, ok := out.Header["User-Agent"]; !ok {
 		out.Header["User-Agent"] = nil // keeps Go's own out

@@ -12,7 +12,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/readdress/readdress/internal/serve/httpcopy"
+	"github.com/readdress/readdress/internal/serve/forward"
 )
 
 var errHungUp = errors.New("sitehttp: the upstream closed the connection or stream without a response")
@@ -21,7 +21,7 @@ func (x *exchange) sendThroughTransport(ctx context.Context) (o outcome) {
 	t := x.newTrip(ctx)
 	tr := &tracer{trip: t, via: x.h.opts.Transport, uploads: x.upload != nil, mayRepeat: x.isSafe() && !x.repeated}
 	tr.written = make(chan error, 1)
-	tr.closes = httpcopy.LoginOf(x.header) == httpcopy.MayLogIn // a Transport has no private connections
+	tr.closes = forward.LoginOf(x.header) == forward.MayLogIn // a Transport has no private connections
 	tr.addsBody = x.needsHTTP2(x.backend) && !x.isSafe()
 	o.res, o.err = t.result(x.roundTrip(t, tr, tr.hooks()))
 

@@ -1,13 +1,36 @@
-package httpcopy
+package forward
+
+// Which requests must not leave their connection to the next client.
 
 import (
 	"bytes"
+	"context"
 	"encoding/base64"
 	"maps"
 	"net/http"
+	"net/http/httputil"
 	"slices"
 	"strings"
 )
+
+// closingKey marks the context of NTLM's first message if its client is about to close its connection, as nginx does.
+// The last message then comes on another, and can find the backend's connection only if that is not reserved.
+type closingKey struct{}
+
+// SecureConnection keeps pr.Out from leaving its connection to the backend in a state that the next client must not find.
+func SecureConnection(pr *httputil.ProxyRequest) {
+	out, login := pr.Out, LoginOf(pr.Out.Header)
+	if pr.In.Close && login == BeginsLogin {
+		*out = *out.WithContext(context.WithValue(out.Context(), closingKey{}, true))
+	}
+	header, closes := CloseAfterOffer(out.Header, out.ContentLength != 0)
+	if !closes && login == MayLogIn {
+		header, closes = withClose(header), true
+	}
+	if closes {
+		out.Header["Connection"], out.Close = header["Connection"], true
+	}
+}
 
 // CloseAfterOffer returns the header to send with a request, and whether its connection must serve no
 // other request, even if the backend keeps it open. It does not change the given header.
@@ -19,11 +42,11 @@ func CloseAfterOffer(header http.Header, hasBody bool) (sent http.Header, closes
 	if !hasBody || len(header["Upgrade"]) == 0 {
 		return header, false
 	}
-	return WithClose(header), true
+	return withClose(header), true
 }
 
-// WithClose returns a copy of header whose Connection also has the option close.
-func WithClose(header http.Header) http.Header {
+// withClose returns a copy of header whose Connection also has the option close.
+func withClose(header http.Header) http.Header {
 	options := append(slices.Clip(header["Connection"]), "close")
 	sent := maps.Clone(header)
 	sent.Set("Connection", strings.Join(options, ", ")) // some servers read only one line of it

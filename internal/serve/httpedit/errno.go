@@ -1,6 +1,6 @@
 //go:build !plan9
 
-package httpcopy
+package httpedit
 
 import (
 	"errors"

@@ -1,4 +1,4 @@
-package httpcopy
+package httpedit
 
 // IsBrokenPipe is false, because Plan 9 has no EPIPE.
 func IsBrokenPipe(error) bool { return false }

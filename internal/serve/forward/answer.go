@@ -1,0 +1,177 @@
+package forward
+
+// Taking the steps that answer_choice.go chooses for an early answer.
+
+import (
+	"bytes"
+	"context"
+	"io"
+	"net/http"
+	"strconv"
+	"sync"
+	"sync/atomic"
+	"time"
+)
+
+// A pause of the client or of the backend may mean that it is waiting for the answer to move.
+const maxClientPause, maxBackendPause = 500 * time.Millisecond, 100 * time.Millisecond
+
+// A client that reads nothing keeps its page in memory, at almost no cost to itself. So only a few pages can be large.
+const maxHeldPage, maxSmallPage, maxLargePages = 1 << 20, 32 << 10, 64
+
+var largePages atomic.Int32 // how many are held, by all proxies
+
+// Settle is the last step of ModifyResponse, and treats a response whose upload may not have ended. It fails only if
+// a page breaks off while it is held.
+func Settle(res *http.Response) error {
+	switch u := uploadOf(res.Request); {
+	case u == nil, res.Body == nil, u.is(complete):
+	case !u.isHTTP1():
+		if u.claim() == closed { // the body was left open for another backend, and holds the window of its connection
+			u.end(attemptIsOver)
+		}
+	case res.StatusCode == http.StatusSwitchingProtocols:
+		if !u.finishBeforeTunnel() {
+			res.Body.Close()
+			res.Header.Del("Upgrade") // so that httputil fails for lack of a protocol
+		}
+	default:
+		return u.treat(res)
+	}
+	return nil
+}
+
+// finishBeforeTunnel reports whether the new protocol can begin. That is behind the body, or else the transport and
+// the tunnel would both read from the client. A body that has never been asked for does not count.
+func (u *upload) finishBeforeTunnel() bool {
+	u.update(func() { u.await(func() bool { return u.stage != unread && u.stage != flowing }, maxDiscard) })
+	was := u.shift(stopped, unread, flowing)
+	return was == complete || was != flowing && u.progress() == 0
+}
+
+// treat takes one step after another, until the early answer res can be sent.
+func (u *upload) treat(res *http.Response) (err error) {
+	s := situation{res.StatusCode, res.ContentLength, u.length, res.Header.Get("Connection") == "close", u.in.Close, expects100(u.in)}
+	answer, deadline := &earlyAnswer{upload: u, body: res.Body}, time.Now().Add(u.timeToDiscard())
+	res.Body = answer
+	u.update(func() { u.hasOpenAnswer = true })
+	for last := justArrived; err == nil; {
+		switch s.next(last) {
+		case awaitUpload:
+			last = u.awaitEnd(deadline)
+		case holdPage:
+			last, err = answer.hold(res, func() bool { return false })
+		case holdForBackend:
+			last, err = answer.hold(res, func() bool { return u.is(complete) || time.Now().After(deadline) })
+		case holdForClient:
+			before := u.progress()
+			last, err = answer.hold(res, func() bool { return u.progress() != before || !u.isBlocked() })
+		case discardRest:
+			last = u.discardBehindPage()
+		case passOn:
+			return nil
+		case stream:
+			res.Header.Set("Connection", "close")
+			res.ContentLength = -1 // which makes httputil flush each write
+			return nil
+		}
+	}
+	return Cause(res.Request, err)
+}
+
+// awaitEnd waits as long as the upload moves. The time of a read is the client's, and that between two reads is
+// the backend's. A backend that has not invited the body has not paused.
+func (u *upload) awaitEnd(deadline time.Time) outcome {
+	u.Lock()
+	defer u.Unlock()
+	for u.stage != complete {
+		total, calls, pause := u.total, u.calls, maxBackendPause
+		if calls > 0 {
+			pause = maxClientPause
+		}
+		hasMoved := u.await(func() bool { return u.total != total || u.calls != calls }, min(pause, time.Until(deadline)))
+		switch {
+		case !hasMoved && calls > 0:
+			return clientPaused
+		case !hasMoved && total > 0 && u.failure == nil:
+			return backendPaused
+		case !hasMoved, time.Now().After(deadline):
+			return gaveUp
+		}
+	}
+	return nothingIsLeft
+}
+
+// discardBehindPage leaves an unread upload alone, because reading that would tell its client to continue.
+func (u *upload) discardBehindPage() outcome {
+	why := pageIsHeld
+	why.keepsBody = !expects100(u.in) // or else a pending read would keep the page from the client
+	if !u.end(why) && u.is(stopped) {
+		return gaveUp
+	}
+	return nothingIsLeft
+}
+
+// An earlyAnswer is the body of such a response.
+type earlyAnswer struct {
+	upload  *upload
+	body    io.ReadCloser
+	held    bytes.Buffer // its beginning, if that has been read ahead
+	uncount func()       // takes it out of largePages; nil if it is not counted
+}
+
+// hold reads the body ahead, until it ends or grows too large. It asks givesUp before each read. Nothing can
+// interrupt a read, and one in the background could write the trailers while httputil reads them.
+func (a *earlyAnswer) hold(res *http.Response, givesUp func() bool) (_ outcome, err error) {
+	buffer := make([]byte, 8<<10)
+	for n := 0; err == nil && a.mayGrow() && !givesUp(); {
+		n, err = a.body.Read(buffer)
+		a.held.Write(buffer[:n])
+	}
+	if err != io.EOF {
+		return gaveUp, err
+	}
+	if res.ContentLength < 0 && a.held.Len() > 0 && len(res.Trailer) == 0 { // so that the client sees where it ends
+		res.ContentLength = int64(a.held.Len())
+		res.Header.Set("Content-Length", strconv.Itoa(a.held.Len()))
+	}
+	return pageIsWhole, nil
+}
+
+func (a *earlyAnswer) mayGrow() bool {
+	if a.held.Len() <= maxSmallPage || a.uncount != nil {
+		return a.held.Len() < maxHeldPage
+	}
+	if largePages.Add(1) > maxLargePages {
+		largePages.Add(-1)
+		return false
+	}
+	a.uncount = sync.OnceFunc(func() { largePages.Add(-1) })
+	context.AfterFunc(a.upload.in.Context(), a.uncount) // in case the caller replaces the body without closing it
+	return true
+}
+
+func (a *earlyAnswer) Read(p []byte) (int, error) {
+	if a.held.Len() > 0 {
+		return a.held.Read(p)
+	}
+	return a.body.Read(p)
+}
+
+// Close ends the upload too.
+func (a *earlyAnswer) Close() error {
+	if a.uncount != nil {
+		a.uncount()
+	}
+	u, why := a.upload, answerIsClosed
+	if u.length >= 0 && !u.in.Close { // the server then gives the client time to read before it closes the connection
+		why = attemptIsOver
+	}
+	u.end(why)
+	u.update(func() { u.hasOpenAnswer = false })
+	if u.isBlocked() { // a transport for HTTP/2 would wait for that read
+		go a.body.Close()
+		return nil
+	}
+	return a.body.Close()
+}

@@ -1,0 +1,137 @@
+package forward
+
+// How long an exchange may stand still, and what happens then.
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"os"
+	"time"
+)
+
+// The buffers of a socket empty in large steps, so a peer that reads 16 KB a second can take nothing for over a minute.
+const defaultSenderPause, defaultReceiverPause = time.Minute, 10 * time.Minute
+
+// A flow says what one body of an exchange is waiting for.
+type flow int8
+
+const (
+	waiting flow = iota // it has not begun
+	reading             // for its sender to send the next piece
+	writing             // for its receiver to take the last piece
+	done
+)
+
+// A state has all that the limit of an exchange depends on.
+type state struct {
+	request, response                   flow
+	requestHasLength, responseHasLength bool
+	isRefusal                           bool // the response has a status above 299
+	isBackendGone                       bool // the transport has closed the request's body, or its connection has ended
+	isHTTP1                             bool // the client speaks that
+	hasServer                           bool // the request has come from a server, and not from the program itself
+}
+
+// limit returns how long an exchange may stay in the state s, and the error that names the culprit. There is no limit
+// if the time is not positive. Receivers come first, because a peer whose bytes are not taken may well stop sending.
+func (s state) limit(forSender, forReceiver time.Duration) (time.Duration, error) {
+	isAnswered := s.response != waiting
+	isStream := isAnswered && !s.responseHasLength && !s.isRefusal // whose client may be waiting for the next event
+	isUploadOwed := s.request == reading && (s.requestHasLength || s.isHTTP1 && !isStream)
+	isUninvited := s.request == waiting && isAnswered // and yet the backend may be waiting for the body
+	switch {
+	case s.response == done:
+		return 0, nil
+	case s.request == reading && !isAnswered && s.isBackendGone: // the transport reports that only after its read
+		return maxSilence, errHungUp
+	case (s.response == writing || isUploadOwed) && !s.hasServer:
+		return 0, nil
+	case s.response == writing:
+		return forReceiver, ErrSlowDownload
+	case s.request == writing, isUninvited:
+		return forReceiver, errFullBackend
+	case isUploadOwed && s.isHTTP1:
+		return forSender, ErrSlowUpload
+	case isUploadOwed: // in HTTP/2, another upload may hold the window of the client's connection
+		return forReceiver, ErrSlowUpload
+	case s.response == reading && s.responseHasLength:
+		return forSender, errSilentBackend
+	}
+	return 0, nil
+}
+
+func (x *exchange) limit() (time.Duration, error) {
+	return x.state.limit(cmp.Or(x.MaxSenderPause, defaultSenderPause), cmp.Or(x.MaxReceiverPause, defaultReceiverPause))
+}
+
+// move makes a change under the lock, and restarts the clock.
+func (x *exchange) move(change func()) {
+	x.update(func() {
+		change()
+		x.movedAt = time.Since(x.began)
+		x.schedule(x.movedAt)
+	})
+}
+
+// schedule lets tick run no later than the limit is reached. An early tick does no harm, so a timer that is due
+// sooner is left alone, and most exchanges set theirs only once. The caller has the lock.
+func (x *exchange) schedule(now time.Duration) {
+	limit, _ := x.limit()
+	due := now + defaultSenderPause
+	if limit > 0 {
+		due = min(due, x.movedAt+limit)
+	}
+	mustPoll := x.state.request == reading && x.state.response == waiting // only the socket shows a hang-up then
+	if mustPoll {
+		due = min(due, now+maxSilence)
+	}
+	switch isInTime := now < x.dueAt && x.dueAt <= due; {
+	case isInTime, limit <= 0 && !mustPoll:
+	case x.timer == nil:
+		x.dueAt, x.timer = due, time.AfterFunc(due-now, x.tick)
+	default:
+		x.dueAt = due
+		x.timer.Reset(due - now)
+	}
+}
+
+// tick gives the exchange up if its limit has been reached, and ends whatever is waiting for either peer.
+func (x *exchange) tick() {
+	s, verdict := x.judge()
+	if verdict == nil {
+		return
+	}
+	x.Report(x.given, verdict)
+	if errors.Is(verdict, ErrSlowDownload) {
+		loanOf(x.given.Context()).cut((*http.ResponseController).SetWriteDeadline)
+	}
+	switch {
+	case x.request != nil:
+		x.request.abort(verdict, s.request == reading)
+	case s.response == reading && !x.use.isHTTP2: // the body of an HTTP/1 response cannot be closed during a read
+		x.use.conn.Close()
+	default:
+		x.response.body.Close()
+	}
+}
+
+// judge returns the state of x, and why it has to be given up. Otherwise that is nil, and the next tick is scheduled.
+func (x *exchange) judge() (state, error) {
+	x.Lock()
+	defer x.Unlock()
+	x.state.isBackendGone = x.state.isBackendGone || x.use.socket.hasEnded()
+	limit, culprit := x.limit()
+	switch now := time.Since(x.began); {
+	case limit <= 0 || now-x.movedAt < limit:
+		x.schedule(now)
+		return x.state, nil
+	case culprit == errHungUp: // the transport also closes its connection when the request's context ends
+		x.verdict = cmp.Or(x.verdict, context.Cause(x.given.Context()), errHungUp)
+	default:
+		x.verdict = cmp.Or(x.verdict, fmt.Errorf("%w: %w after %v", culprit, os.ErrDeadlineExceeded, limit))
+	}
+	return x.state, x.verdict
+}

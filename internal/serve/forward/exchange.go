@@ -1,0 +1,169 @@
+package forward
+
+// One attempt to get a response.
+
+import (
+	"cmp"
+	"errors"
+	"io"
+	"net/http"
+	"net/http/httptrace"
+	"net/textproto"
+	"time"
+)
+
+// A Sender sends the requests of a proxy.
+type Sender struct {
+	Transport                        *http.Transport
+	MaxSenderPause, MaxReceiverPause time.Duration // as in rewritehttp.ProxyTransport
+	// Interim is the only hook that gets interim responses, whatever the request's trace has. It may be nil.
+	Interim func(status int, header textproto.MIMEHeader) error
+	// Report is told why a response is about to break off, since httputil passes that on to nobody.
+	Report func(*http.Request, error)
+}
+
+// Send is the RoundTrip of a proxy's request.
+func (s Sender) Send(r *http.Request) (*http.Response, error) {
+	if login := LoginOf(r.Header); login != NoLogin {
+		return s.sendLogin(r, login)
+	}
+	return s.send(r)
+}
+
+// send repeats a request that only reads if it has got a surplus, which reuse.go describes.
+func (s Sender) send(r *http.Request) (*http.Response, error) {
+	const maxTries = 5 // each of which uses up one of the connections that have a surplus
+	mayRepeat := !hasBody(r) && (r.Method == http.MethodGet || r.Method == http.MethodHead)
+	for try := 1; ; try++ {
+		res, err := newExchange(s, r).run()
+		if err != errSurplus || !mayRepeat || try == maxTries {
+			return res, err
+		}
+	}
+}
+
+// An exchange has the state of one attempt. Its lock guards its bodies too.
+type exchange struct {
+	Sender
+	given    *http.Request // as the proxy has made it
+	sent     http.Request  // the copy that the transport gets
+	trace    httptrace.ClientTrace
+	began    time.Time    // from which the other times are counted
+	request  *requestBody // nil if there is none
+	response responseBody
+
+	monitor
+	state          state
+	use            socketUse
+	movedAt, dueAt time.Duration // the last change of state, and the next tick
+	timer          *time.Timer   // nil until there has been a limit
+	verdict        error         // why the clock has given the exchange up
+}
+
+func newExchange(s Sender, r *http.Request) *exchange {
+	x, ctx := &exchange{Sender: s, given: r, sent: *r, began: time.Now()}, r.Context()
+	x.state = state{request: done, hasServer: ctx.Value(http.ServerContextKey) != nil, isHTTP1: r.ProtoMajor < 2}
+	x.trace.GotConn, x.trace.GotFirstResponseByte = x.gotConn, x.gotFirstByte
+	x.sent.Close = r.Close || takeSuspect(s.Transport, r)
+	if hasBody(r) {
+		ctx = x.addRequestBody()
+	}
+	x.sent = *x.sent.WithContext(httptrace.WithClientTrace(ctx, &x.trace))
+	x.trace.Got1xxResponse = s.Interim // in place of the hooks that WithClientTrace has just taken over
+	return x
+}
+
+func (x *exchange) run() (*http.Response, error) {
+	res, err := x.Transport.RoundTrip(&x.sent)
+	if x.holds(func() bool { return x.use.hasSurplus }) {
+		if err == nil {
+			res.Body.Close()
+		}
+		err = errSurplus
+	}
+	if err != nil {
+		x.update(x.suspectIfSilent)
+		x.end()
+		return nil, x.cause(err)
+	}
+	x.move(func() {
+		x.response = responseBody{x: x, body: res.Body, isEarly: x.state.request != done}
+		x.state.response, x.state.responseHasLength, x.state.isRefusal = writing, res.ContentLength >= 0, res.StatusCode > 299
+	})
+	if res.StatusCode == http.StatusSwitchingProtocols { // a tunnel has no clock, and any upload goes on
+		x.advanceResponse(done)
+	} else {
+		res.Body = &x.response
+	}
+	if x.request != nil {
+		x.request.noteAnswer(res.StatusCode)
+	}
+	res.Request = x.given
+	return res, nil
+}
+
+func (x *exchange) advanceResponse(next flow) {
+	x.move(func() {
+		if x.state.response != done {
+			x.state.response = next
+		}
+	})
+}
+
+// end stops the clock, and takes the request's body from the transport. It may be called more than once.
+func (x *exchange) end() {
+	x.update(func() {
+		if x.state.response = done; x.timer != nil {
+			x.timer.Stop()
+		}
+	})
+	if x.request != nil {
+		x.request.end()
+	}
+}
+
+// cause returns the error that is behind one of the transport.
+func (x *exchange) cause(err error) error {
+	if x.request != nil && x.request.upload != nil {
+		err = Cause(x.given, err)
+	}
+	x.update(func() { err = cmp.Or(x.verdict, err) })
+	return err
+}
+
+// A responseBody tells the clock who is waited for. Between two reads, httputil is writing to the client.
+//
+// The exchange ends with the body, so that it does not linger if a caller forgets Close. An early answer, however,
+// may be read into memory first, so its exchange lasts until Close.
+type responseBody struct {
+	x       *exchange
+	body    io.ReadCloser
+	isEarly bool // it has begun before the end of the request's body
+	isWhole bool // its last piece has been read
+}
+
+func (b *responseBody) Read(p []byte) (n int, err error) {
+	if b.isWhole {
+		b.x.end()
+		return 0, io.EOF
+	}
+	b.x.advanceResponse(reading)
+	n, err = b.body.Read(p)
+	b.x.advanceResponse(writing)
+	if err == io.EOF && !b.isEarly {
+		b.isWhole = true
+		return n, nil // so that the clock runs until this piece has been written
+	}
+	if err != nil && err != io.EOF {
+		err = b.x.cause(err)
+	}
+	if errors.Is(err, ErrSlowUpload) {
+		b.x.Report(b.x.given, err)
+	}
+	return n, err
+}
+
+func (b *responseBody) Close() error {
+	defer b.x.end()
+	return b.body.Close()
+}

@@ -1,0 +1,66 @@
+package forward
+
+// Requests with "Expect: 100-continue". The proxy's server sends the client its 100 when the body is first read,
+// unless the response has begun. So that read has to come in time if the backend asks for the body, and never if
+// the backend refuses it.
+
+import (
+	"math"
+	"net/http"
+	"time"
+)
+
+// An invitation says whether the backend has asked for the body. The package's comment has the transitions.
+type invitation int8
+
+const (
+	settled invitation = iota // nothing is expected, or it no longer matters
+	asked                     // the backend has not reacted yet
+	heard                     // it has begun to send something, which may be a 100 or its final response
+	invited
+	refused
+)
+
+const maxWaitAroundInvitation = time.Second
+
+func expects100(r *http.Request) bool { return len(r.Header["Expect"]) > 0 }
+
+// gotInvitation is the trace's hook for a 100.
+func (b *requestBody) gotInvitation() {
+	b.x.update(func() {
+		if b.invitation != settled {
+			b.invitation = invited
+		}
+	})
+}
+
+// answerInvitation is called with the status of the final response. If that has followed a 100 at once, it is held back
+// until the first read has ended. Otherwise the client would get no 100, and it and the backend would wait for each
+// other. That wait has a limit, because the client may send nothing before it sees the response.
+func (b *requestBody) answerInvitation(status int) {
+	x := b.x
+	x.update(func() {
+		switch {
+		case b.invitation == invited:
+			x.await(func() bool { return b.invitation == settled || b.custody != lent }, maxWaitAroundInvitation)
+		case b.invitation == heard && status > 299:
+			b.invitation = refused
+		case b.invitation == heard:
+			b.invitation = settled
+		}
+	})
+}
+
+// awaitInvitation comes before each read. After a refusal without a 100, the transport would send the body to keep its
+// connection. A failed read would drop that together with the refusal's page, so the read waits for the exchange to end.
+func (b *requestBody) awaitInvitation() {
+	x := b.x
+	x.Lock()
+	defer x.Unlock()
+	if b.invitation == heard { // if nothing follows in time, it was an interim response, such as 103
+		x.await(func() bool { return b.invitation != heard }, maxWaitAroundInvitation)
+	}
+	if b.invitation == refused {
+		x.await(func() bool { return b.custody != lent }, math.MaxInt64)
+	}
+}

@@ -1,0 +1,165 @@
+package forward
+
+// The request's body in one exchange.
+
+import (
+	"bytes"
+	"context"
+	"io"
+	"net/http/httptrace"
+)
+
+// A custody says who has the body of a request.
+type custody int8
+
+const (
+	lent     custody = iota // the transport may read it
+	returned                // the transport has called Close, but may ask for the body again
+	released                // that Close has been passed on
+)
+
+// A requestBody tells the clock who is waited for. Between two reads, the transport is writing to the backend.
+type requestBody struct {
+	x          *exchange
+	upload     *upload   // which the caller may have wrapped again; nil if there is none
+	source     io.Reader // the body of the given request, after any bytes that are being repeated
+	cancel     context.CancelCauseFunc
+	custody    custody
+	invitation invitation
+	replay     replay
+}
+
+// A replay has what the transport has sent of a request on one connection.
+type replay struct {
+	isHeaderWritten bool
+	taken           int64  // how many bytes of the body it has read
+	kept            []byte // all of those, if it is on HTTP/2 and they are at most maxReplay
+}
+
+const maxReplay = 64 << 10
+
+// addRequestBody returns the context for the request that is sent.
+func (x *exchange) addRequestBody() context.Context {
+	r := x.given
+	ctx, cancel := context.WithCancelCause(r.Context())
+	b := &requestBody{x: x, source: r.Body, cancel: cancel}
+	// A transport of the caller's can send a mirror with the same context, but that has another body and address.
+	if u := uploadOf(r); u != nil && (r.Body == u || r.URL.Host == u.address) {
+		b.upload = u
+		u.shift(unread, closed)
+	}
+	if expects100(r) {
+		b.invitation, x.trace.Got100Continue = asked, b.gotInvitation
+	}
+	x.trace.WroteHeaders = func() { x.update(func() { b.replay.isHeaderWritten = true }) }
+	x.trace.WroteRequest = b.wroteRequest
+	x.request, x.sent.Body, x.sent.GetBody = b, b, b.rewind
+	x.state.request, x.state.requestHasLength = waiting, r.ContentLength > 0
+	return ctx
+}
+
+func (b *requestBody) Read(p []byte) (int, error) {
+	b.awaitInvitation()
+	var source io.Reader
+	b.x.move(func() {
+		if b.custody == lent {
+			source, b.x.state.request = b.source, reading
+		}
+	})
+	if source == nil {
+		return 0, errStopped
+	}
+	n, err := source.Read(p)
+	b.x.move(func() {
+		b.x.state.request, b.invitation = writing, settled
+		if b.replay.taken += int64(n); b.x.use.isHTTP2 && b.replay.taken <= maxReplay {
+			b.replay.kept = append(b.replay.kept, p[:n]...)
+		}
+	})
+	return n, err
+}
+
+// wroteRequest is a hook of the trace. The last read does not show that the backend has taken the last piece.
+func (b *requestBody) wroteRequest(info httptrace.WroteRequestInfo) {
+	b.x.move(func() {
+		if info.Err == nil && b.x.state.request == writing {
+			b.x.state.request = done
+		}
+	})
+}
+
+// rewind is the request's GetBody, which the transport calls after Close. In HTTP/2, it does so only if the backend
+// has not run the request, as when the connection has just expired, or when a GOAWAY says so. In HTTP/1, it also
+// does so if it merely deems the request idempotent.
+func (b *requestBody) rewind() (body io.ReadCloser, err error) {
+	x := b.x
+	if x.given.GetBody != nil { // the caller has stored the body, and the clock does not see that copy
+		x.move(func() { x.state.request = done })
+		return x.given.GetBody()
+	}
+	x.move(func() {
+		mayHaveRun := b.replay.isHeaderWritten && !b.x.use.isHTTP2
+		if mayHaveRun || int64(len(b.replay.kept)) < b.replay.taken || b.custody == released || x.state.request == reading {
+			err = errNotRepeatable
+			return
+		}
+		b.source, b.custody, b.replay = io.MultiReader(bytes.NewReader(b.replay.kept), b.source), lent, replay{}
+		x.state.request, x.state.isBackendGone = waiting, false
+	})
+	return b, err
+}
+
+// noteAnswer is called when the transport has returned a response.
+func (b *requestBody) noteAnswer(status int) {
+	b.x.update(func() { b.replay = replay{} })
+	if expects100(b.x.given) {
+		b.answerInvitation(status)
+	} else if u, isDirect := b.x.given.Body.(*upload); isDirect { // the response can overtake the first read
+		u.claim()
+	}
+	b.releaseIfDue()
+}
+
+func (b *requestBody) Close() error {
+	b.x.move(func() { b.custody, b.x.state.isBackendGone = max(b.custody, returned), true })
+	b.releaseIfDue()
+	return nil
+}
+
+// releaseIfDue passes Close on once the exchange is over. Until then, the transport may ask for the body again, or the
+// rest of an upload may have to be discarded behind an early answer. An HTTP/2 client needs Close sooner, to get back
+// the window of its connection, or to end a read that the transport is waiting for.
+func (b *requestBody) releaseIfDue() {
+	isDue := false
+	b.x.update(func() {
+		s := b.x.state
+		isNeeded := !s.isHTTP1 && (s.response != waiting || s.request == reading)
+		if isDue = b.custody == returned && (s.response == done || isNeeded); isDue {
+			b.custody = released
+		}
+	})
+	if isDue {
+		b.x.given.Body.Close()
+	}
+}
+
+// end is called when the exchange is over. If the caller has rejected an early answer, its wrapper may keep Close from
+// the upload. Without a declared length, a fallback would then take the rest for the whole.
+func (b *requestBody) end() {
+	defer b.cancel(nil)
+	b.Close()
+	if u := b.upload; u != nil && u.length < 0 && b.x.response.isEarly && u.is(flowing) {
+		u.Close()
+	}
+}
+
+// abort gives the exchange up, and ends any read that is pending.
+func (b *requestBody) abort(verdict error, isReading bool) {
+	b.cancel(verdict)
+	if isReading && b.upload != nil {
+		b.upload.end(timeIsUp)
+	} else if isReading {
+		loanFor(b.x.given).cutReads()
+		b.x.given.Body.Close()
+	}
+}

@@ -1,0 +1,182 @@
+package forward
+
+// The body of a request on its way to a backend.
+//
+// Three parties can read the body of an HTTP/1 request: the transport, a second backend to which the caller falls back,
+// and the proxy's own server, which discards what is left when the response begins. If two of them each get a part of
+// a chunked body, the one that reads its end takes that part for the whole. An upload keeps them apart.
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"io"
+	"net/http"
+	"net/http/httputil"
+	"reflect"
+	"slices"
+	"time"
+)
+
+// A stage says how far an upload has come. The package's comment has the transitions.
+type stage int8
+
+const (
+	unread   stage = iota // another backend can still get all of it
+	flowing               // the transport is sending it
+	complete              // the transport has got all of it
+	stopped               // the transport gets no more, so that its backend cannot take a part for the whole
+	closed                // the transport has given it back unfinished
+)
+
+// An upload is what the transport reads in place of the client's body.
+type upload struct {
+	in      *http.Request // the client's request
+	source  io.ReadCloser // its body, or a substitute that the caller has put in pr.Out
+	length  int64         // as the request to the backend declares it, or -1
+	address string        // of the backend
+	loan    *Loan
+	began   time.Time
+
+	monitor
+	stage          stage
+	calls          int   // how many calls of the body are in progress, each of which may be waiting for the client
+	total, earlier int64 // the bytes that have been read, and those of them that were read before this attempt
+	failure        error // of a read, if it is the client's fault
+	restErr        error // why nothing more of a stopped upload is read, which is io.EOF if nothing is left
+	hasOpenAnswer  bool  // an early answer is being passed on, which will end the upload when it is closed
+}
+
+type uploadKey struct{}
+
+// WrapUpload puts an upload into pr.Out. It goes into the context too, because the caller may wrap the body again.
+func WrapUpload(pr *httputil.ProxyRequest) {
+	out := pr.Out
+	if !hasBody(out) {
+		return
+	}
+	u := &upload{in: pr.In, source: out.Body, length: out.ContentLength, address: out.URL.Host, loan: loanFor(out), began: time.Now()}
+	stored, isStored := out.Body.(io.ReadSeeker) // by the caller, whose transport may need Seek
+	switch {
+	case !isStored || !u.isHTTP1():
+		*out = *out.WithContext(context.WithValue(out.Context(), uploadKey{}, u))
+		out.Body = u
+	case !u.hasSubstitute(): // it can be rewound for another backend, so the transport must not close it
+		out.Body = seekingNopCloser{stored}
+	}
+}
+
+type seekingNopCloser struct{ io.ReadSeeker }
+
+func (seekingNopCloser) Close() error { return nil }
+
+func hasBody(r *http.Request) bool { return r.Body != nil && r.Body != http.NoBody }
+
+// loanFor returns the Loan by which a read of the body of r can be ended. A mirror that reads from a pipe gets an
+// empty one, because it may share the context of the client's request, and must not cut that off.
+func loanFor(r *http.Request) *Loan {
+	if _, isPipe := r.Body.(*io.PipeReader); isPipe {
+		return new(Loan)
+	}
+	return loanOf(r.Context())
+}
+
+// uploadOf returns the upload of a request that is being sent, or nil. r may be nil.
+func uploadOf(r *http.Request) (u *upload) {
+	if r != nil && hasBody(r) {
+		u, _ = r.Context().Value(uploadKey{}).(*upload)
+	}
+	return u
+}
+
+func (u *upload) isHTTP1() bool { return u.in.ProtoMajor < 2 }
+
+// hasSubstitute reports whether the transport reads a body of the caller's, which need not come from the client at all.
+func (u *upload) hasSubstitute() bool {
+	return reflect.TypeOf(u.source) != reflect.TypeOf(u.in.Body) || isComparable(u.source) && u.source != u.in.Body
+}
+
+func isComparable(body io.ReadCloser) bool { return reflect.ValueOf(body).Comparable() }
+
+// enter makes a transition. The caller has the lock.
+func (u *upload) enter(next stage) {
+	if next == flowing {
+		u.loan.uploads.Add(1)
+	}
+	if u.stage == flowing {
+		u.loan.uploads.Add(-1)
+	}
+	u.stage = next
+}
+
+// shift enters the next stage if the upload is in one of the given ones, and returns the stage that it was in.
+func (u *upload) shift(next stage, from ...stage) (was stage) {
+	u.update(func() {
+		if was = u.stage; slices.Contains(from, was) {
+			u.enter(next)
+		}
+	})
+	return was
+}
+
+// claim notes that no other backend will get the upload, although nothing may have been read yet.
+func (u *upload) claim() (was stage) { return u.shift(flowing, unread, closed) }
+
+func (u *upload) is(s stage) bool { return u.holds(func() bool { return u.stage == s }) }
+
+func (u *upload) progress() (total int64) {
+	u.update(func() { total = u.total })
+	return total
+}
+
+// Read goes on reading after the end, because a caller may have stored the body and rewound it.
+func (u *upload) Read(p []byte) (int, error) {
+	if u.claim() == closed && !u.isHTTP1() {
+		u.in.Body.Close() // a transport for HTTP/2 can call Close just before its first read, and then waits for that read
+	}
+	mayRead := false
+	u.update(func() {
+		if mayRead = u.stage != stopped && u.calls == 0; mayRead { // the read of an earlier attempt may still be pending
+			u.calls++
+		}
+	})
+	if !mayRead {
+		return 0, errStopped
+	}
+	n, err := u.source.Read(p)
+	u.update(func() { err = u.noteRead(n, err) })
+	// If a response begins before its client has been told to continue, the server closes the body. The transport
+	// drops its connection when it learns of that, so the response gets some time to arrive first.
+	if errors.Is(err, http.ErrBodyReadAfterClose) && u.holds(func() bool { return u.hasOpenAnswer && u.total == 0 }) {
+		time.Sleep(time.Second)
+	}
+	return n, err
+}
+
+// noteRead takes the result of a read, and returns the error for the transport. The caller has the lock.
+func (u *upload) noteRead(n int, err error) error {
+	u.calls--
+	u.total += int64(n)
+	received := u.total - u.earlier
+	switch {
+	case u.restErr != nil: // the proxy has ended this read itself
+	case err == io.EOF && received == 0 && (u.earlier > 0 || isSpent(u.source)):
+		err = errSpent
+	case u.stage == complete && received > 0 && errors.Is(err, http.ErrBodyReadAfterClose):
+		// The transport reads once more after the last byte. If the response has begun by then, the server has
+		// closed the body, and that failure would cut the response off. See https://go.dev/issue/40747.
+		err = io.EOF
+	case err != nil && err != io.EOF && !u.hasSubstitute():
+		u.failure = clientsFault(u.in.Context(), err)
+		err = cmp.Or(u.failure, err)
+	}
+	switch {
+	case u.stage == stopped:
+		u.restErr = cmp.Or(u.restErr, err)
+	case err == io.EOF, received == u.length: // a middleware's reader may keep the EOF for the next read
+		u.enter(complete)
+	default:
+		u.enter(flowing)
+	}
+	return err
+}
