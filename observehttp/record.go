@@ -40,6 +40,7 @@ type Record struct {
 	// It is nil for an error status of a backend or of your own, and can quote what a peer has sent. It matches
 	// [rewrite.ErrRefused] after a refusal, [context.Canceled] if the client has left before or during the response,
 	// and [http.ErrAbortHandler] after a panic or another break of the response. Status is then the one that was sent.
+	// If a proxy has given up a silent peer, Err names that, and matches ErrAbortHandler only for a backend.
 	Err error
 
 	runs []notes.Run

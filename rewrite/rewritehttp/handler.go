@@ -35,7 +35,12 @@ import (
 // An http or https Location with an empty host, such as https:///login, gets the client's host, because
 // a browser would take its first segment for one.
 //
-// next may be a [NewProxy], which runs the Forward rules of p, and whose responses are mapped once.
+// next may be a [NewProxy], which runs the Forward rules of p, and whose responses are mapped once. Through the
+// Handler, a proxy anywhere behind it can drop a client that has fallen silent.
+//
+// If next panics with [http.ErrAbortHandler], as a proxy does when its backend breaks off, the Handler resets the
+// connection of an HTTP/1.0 client, which could otherwise take the part for the whole. It does the same for a request
+// with an Expect header, for whose body the server would wait.
 //
 // It may also be an [httputil.ReverseProxy] of your own. If that calls [SetUpstream], the backend's address and
 // base path are mapped back too. So is the client's host name with the backend's scheme and port, of

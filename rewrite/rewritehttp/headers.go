@@ -57,10 +57,11 @@ import (
 // Last, it keeps the server from discarding a part of an HTTP/1 upload whose backend answers early. If the status
 // is above 299, or the length is known and below 1 MB, it waits for up to 1 MB of the response. If that has ended,
 // it discards the rest of the upload for up to five seconds, and the backend gets an error if it reads on. If that
-// page breaks off, the function returns the cause, which is its only error.
+// page breaks off, the function returns the cause, which is its only error. At most 64 pages over 32 KB are held at once.
 //
 // Any other response waits for the end of an upload with a declared length, because nginx stops sending when a
-// response begins. That wait ends after five seconds, or when the client pauses for 500 ms or the backend for 100 ms.
+// response begins, and of one with "Expect: 100-continue". That wait ends after five seconds, or when the client pauses for
+// 500 ms or the backend for 100 ms. The response to a client with that header is held as long as it pauses.
 // If it is the backend that has paused, and the client has asked to close its connection as nginx does, the response is
 // held like a refusal, until a piece of it arrives after the upload's end or after those five seconds. A response that
 // overtakes its upload is streamed with "Connection: close". Set that header before the call to stream every one at once.

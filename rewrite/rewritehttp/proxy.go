@@ -1,7 +1,5 @@
 package rewritehttp
 
-// A whole reverse proxy.
-
 import (
 	"net/http"
 	"net/http/httputil"
@@ -11,10 +9,10 @@ import (
 
 // NewProxy returns a reverse proxy to target:
 //
-//	mux.Handle("/", rewritehttp.NewProxy(target))
+//	mux.Handle("/", rewritehttp.Handler(nil, nil, rewritehttp.NewProxy(target)))
 //
-// Below a prefix, some applications need a [Mount] around it, so first [choose a handler]. To share
-// requests among several servers, and to pass over those that are down, use package splithttp.
+// The [Handler] lets it drop clients that fall silent. Below a prefix, some applications need a [Mount] in its place, so
+// first [choose a handler]. To share requests among servers, and to pass over those that are down, use package splithttp.
 //
 // NewProxy copies target, and panics unless that is an http or https URL with a host and without user information.
 //
@@ -57,12 +55,13 @@ import (
 //     may have got the beginning of the request. A reader that a middleware has put in the place of the body
 //     counts as the client's, so let an ErrorHandler look for that reader's own errors first, with [errors.Is].
 //   - 400 if the header Upgrade is not printable ASCII. That error comes from httputil, and has no type.
+//   - 408 if the client has paused its upload for too long, or run past a read deadline. That error is a refusal too.
 //   - 413 for an [http.MaxBytesError].
 //   - 499 if the request's context was canceled, as it is when the client has left.
 //   - 504 for a timeout.
 //   - 502 for anything else.
 //
-// Only the last two are logged, to the proxy's ErrorLog and without the query. Package observehttp gets the cause of each.
+// Package observehttp gets the cause of each. The last two also go to the ErrorLog, with the client's path up to any ";".
 //
 // [choose a handler]: https://github.com/readdress/readdress/blob/main/docs/proxies.md#choose-a-handler
 // [the recipes]: https://github.com/readdress/readdress/blob/main/docs/proxy-settings.md

@@ -1,7 +1,5 @@
 package rewritehttp
 
-// The connections and buffers of NewProxy.
-
 import (
 	"net/http"
 	"net/http/httptrace"
@@ -19,24 +17,18 @@ import (
 //   - It ignores HTTP_PROXY and HTTPS_PROXY. A forward proxy would go by the Host header, and so
 //     let the client choose the destination.
 //   - It asks for no compression that the client has not asked for, and decompresses nothing.
-//   - It allows 10 seconds each for dialing and for the TLS handshake. It has no time limit for a response,
-//     so set ResponseHeaderTimeout if you want one.
-//   - It keeps up to 1,024 idle connections to each host, for a minute. [http.DefaultTransport] keeps
-//     two, and so dials for most requests under load.
+//   - It allows 10 seconds each for dialing and for the TLS handshake. The wait for a response's header has no limit,
+//     so set ResponseHeaderTimeout if you want one. That begins only when the whole request has been sent.
+//   - It keeps up to 1,024 idle connections to each host, where [http.DefaultTransport] keeps two. It keeps them for
+//     1.5 seconds, because a POST is lost if its backend closes the connection first.
 //   - It speaks HTTP/2 over TLS, even if you set TLSClientConfig. For a plain gRPC backend, set Protocols.
 //   - It gives a backend one second to refuse an upload with "Expect: 100-continue" before the body is sent.
-//   - It withholds interim responses, as [ProxyTransport] describes.
-//   - It ends an HTTP/1 client's upload with a timeout if the backend neither reads nor sends anything for ten minutes.
-//   - It still reads the response of a backend that refuses an upload and closes its connection. A DialContext
-//     of your own has to call the old one to keep that. Its connections are wrapped, and are no *net.TCPConn.
+//   - It watches its connections, to notice a hang-up during an upload, bytes behind the end of a response, and an HTTP/2
+//     connection that has died. A DialContext of your own has to return the old one's connection, which is no *net.TCPConn.
 //
-// The proxies of [NewProxy] share one already. Make your own to change a setting, and then use it for
-// all your proxies and across reloads, because each has its own idle connections. A ServerName in
-// TLSClientConfig applies to every backend, though, so make one transport for each such name.
-//
-// ResponseHeaderTimeout begins only when the whole request has been sent. For a client that stops sending, set
-// the ReadTimeout of your server, or call SetReadDeadline of an [http.ResponseController]. A deadline of the
-// request's context does not end that wait.
+// The proxies of [NewProxy] share one already. Make your own to change a setting, and then use it for all your proxies
+// and across reloads, because each has its own idle connections. A ServerName in TLSClientConfig applies to every
+// backend, though, so make one transport for each such name.
 func NewProxyTransport() *ProxyTransport {
 	return &ProxyTransport{Transport: &http.Transport{
 		DialContext:           forward.Dial,
@@ -49,28 +41,28 @@ func NewProxyTransport() *ProxyTransport {
 	}}
 }
 
-// A ProxyTransport is an [http.Transport] that keeps an [httputil.ReverseProxy] from passing on a backend's
-// interim responses, such as 100 Continue and 103 Early Hints. After each one, httputil would clear the headers
-// that a middleware has set, and [http.TimeoutHandler] would take its status for the final one. A client that
-// waits for 100 Continue still gets that, from the proxy's own server.
+// A ProxyTransport is an [http.Transport] for an [httputil.ReverseProxy]. It gives up a client or a backend that falls
+// silent in a body, as [the manual] describes. Clients have no such limit in a request that came from no server.
 //
-// The Got1xxResponse of your own [httptrace.ClientTrace] is still called if the request has that trace by the end
-// of the Rewrite of [NewProxy], or when you call [SetUpstream]. Any other hook in a request that a server has
-// received, or in the context of a proxy's request, cannot be told from that of httputil, and is dropped.
+// It withholds a backend's interim responses, such as 100 Continue and 103 Early Hints. After each one, httputil would
+// clear the headers that a middleware has set, and [http.TimeoutHandler] would take its status for the final one. A client
+// that waits for 100 Continue gets that from the proxy's own server. The Got1xxResponse of your own [httptrace.ClientTrace]
+// is still called if the request has that trace by the end of the Rewrite of [NewProxy], or when you call [SetUpstream].
 //
 // A ProxyTransport also refuses a request that has two spellings of one header with different values, such as X_User
 // and X-User, with an error that matches [rewrite.ErrRefused]. PHP and WSGI read both as one, so a client could override yours.
 //
-// It sends the first message of a login by NTLM on an HTTP/1 connection of its own. After a 401, that waits for ten
-// seconds for the last message, which has to come on the same connection of the client, and to go to the same server.
-// Logins that overlap can still fail if the client closes its connection after each message, as nginx does by default,
-// if Protocols lacks HTTP/1, or if your listener gives all its connections the same LocalAddr pointer.
+// It sends the first message of a login by NTLM on an HTTP/1 connection of its own. After a 401, that waits for the
+// last message for ten seconds, or until 1,024 later logins have begun. It has to come on the same connection of the client,
+// and to go to the same server. Logins that overlap can still fail if the client closes its connection after each message,
+// as nginx does by default, if Protocols lacks HTTP/1, or if all connections of your listener have one LocalAddr pointer.
 //
 // To pass interim responses on, give the proxy the field Transport instead, which does none of this. Then set the headers of
 // your middleware in ModifyResponse, and do not put the proxy inside a TimeoutHandler, which would turn an error into 200.
+//
+// [the manual]: https://github.com/readdress/readdress/blob/main/docs/proxy-settings.md#time-limits
 type ProxyTransport struct {
 	*http.Transport
-
 	// MaxSenderPause is how long a peer may send nothing of a body that it owes. That is one with a declared length, or
 	// an HTTP/1 upload that no stream answers. 0 means one minute, and a negative value no limit.
 	MaxSenderPause time.Duration
@@ -131,11 +123,9 @@ func (sharedTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 	return shared.transport.RoundTrip(r)
 }
 
-// A buffer has the size that httputil would allocate for each response.
-type buffer [32 << 10]byte
-
-// sharedBuffers is the httputil.BufferPool of all proxies.
+// sharedBuffers is the httputil.BufferPool of all proxies. A buffer has the size that httputil would allocate.
 type sharedBuffers struct{}
+type buffer [32 << 10]byte
 
 var buffers = sync.Pool{New: func() any { return new(buffer) }}
 

@@ -26,7 +26,7 @@ import (
 // It wraps the body of an HTTP/1 request, so that [ModifyResponse] can treat an early answer.
 //
 // It refuses a request whose Connection header names another of its headers that is not hop-by-hop, because a
-// middleware may have set that one. It then cancels the context of pr.Out, which is never sent. Let your
+// middleware may have set that one, and one with an invalid method or trailer. It then cancels the context of pr.Out, which is never sent. Let your
 // ErrorHandler answer 400 if its error, or the [context.Cause] of its request, matches [rewrite.ErrRefused].
 //
 // It also restores the query that [Middleware] or [With] produced, from which

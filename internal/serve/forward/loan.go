@@ -46,6 +46,10 @@ func (l *Loan) End(r *http.Request) {
 
 // reset ends a connection in a way that its client takes for a failure. Errors leave nothing else to try.
 func reset(w http.ResponseWriter) {
+	if wrapper, isWrapped := w.(interface{ Unwrap() http.ResponseWriter }); isWrapped { // which may wrap the connection too
+		reset(wrapper.Unwrap())
+		return
+	}
 	conn, _, err := http.NewResponseController(w).Hijack()
 	if err != nil {
 		return
