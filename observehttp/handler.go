@@ -71,7 +71,7 @@ func Handler(next http.Handler, done ...func(*http.Request, Record)) http.Handle
 // An exchange has the state of one request, in one allocation.
 type exchange struct {
 	notes   notes.Notes
-	ctx     forward.LoanContext
+	ctx     httpcopy.LoanContext
 	request http.Request // the copy
 	url     url.URL      // the client's, which the copy does not use
 	body    countedBody

@@ -3,9 +3,11 @@ package observehttp_test
 // What Handler sees by itself: the status, the bodies, the route and the ways in which a request can end.
 
 import (
+	"bufio"
 	"context"
 	"errors"
 	"io"
+	"net"
 	"net/http"
 	"net/http/httptest"
 	"net/http/httputil"
@@ -184,6 +186,61 @@ func TestTheServersWriteTimeoutIsNotBlamedOnTheClient(t *testing.T) {
 	err := nextRecord().Err
 	assert.ErrorIs(t, err, http.ErrAbortHandler)
 	assert.ErrorContains(t, err, "i/o timeout")
+}
+
+// The timeout has always passed when the handler returns, so the test depends on no speed.
+func TestAShortResponseAfterTheWriteTimeoutIsNoSuccess(t *testing.T) {
+	for name, c := range map[string]struct {
+		respond   func(http.ResponseWriter)
+		isSuccess bool
+	}{
+		"a page":   {func(w http.ResponseWriter) { io.WriteString(w, "done") }, false},
+		"a status": {func(w http.ResponseWriter) { w.WriteHeader(http.StatusNoContent) }, false},
+		"nothing":  {func(http.ResponseWriter) {}, false},
+		"a later deadline": {func(w http.ResponseWriter) {
+			http.NewResponseController(w).SetWriteDeadline(time.Time{})
+			io.WriteString(w, "done")
+		}, true},
+		"a hijack": {func(w http.ResponseWriter) {
+			conn, _, _ := http.NewResponseController(w).Hijack()
+			io.WriteString(conn, "HTTP/1.1 204 Done\r\n\r\n")
+			conn.Close()
+		}, true},
+	} {
+		front, nextRecord := serveObserved(t, http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+			time.Sleep(20 * time.Millisecond)
+			c.respond(w)
+		}), func(s *http.Server) { s.WriteTimeout = time.Millisecond })
+		_, err := http.ReadResponse(bufio.NewReader(send(t, front, "GET / HTTP/1.1\r\nHost: shop\r\n\r\n")), nil)
+		assert.Equal(t, c.isSuccess, err == nil, name)
+		assert.Equal(t, c.isSuccess, nextRecord().Err == nil, name)
+	}
+}
+
+// A failingWriter fails each write.
+type failingWriter struct {
+	http.ResponseWriter
+	err error
+}
+
+func (w failingWriter) Write([]byte) (int, error) { return 0, w.err }
+
+// In HTTP/2, a write can fail before the server has canceled the context.
+func TestAnHTTP2ClientWhoseConnectionFailsHasLeft(t *testing.T) {
+	for failure, hasLeft := range map[error]bool{
+		&net.OpError{Op: "write", Err: net.ErrClosed}:          true,
+		errors.New("client disconnected"):                      true,
+		&net.OpError{Op: "write", Err: os.ErrDeadlineExceeded}: false,
+		http.ErrContentLength:                                  false,
+	} {
+		r := get("/film")
+		r.ProtoMajor = 2
+		download := http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { io.WriteString(w, "a film") })
+		observehttp.Handler(download, func(_ *http.Request, rec observehttp.Record) {
+			assert.Equal(t, hasLeft, errors.Is(rec.Err, context.Canceled), failure)
+			assert.Equal(t, !hasLeft, errors.Is(rec.Err, http.ErrAbortHandler), failure)
+		}).ServeHTTP(failingWriter{httptest.NewRecorder(), failure}, r)
+	}
 }
 
 func explode(http.ResponseWriter, *http.Request) { panic("boom") }

@@ -30,8 +30,6 @@ type writer struct {
 	status int // 0 until a final one is sent
 	count  int64
 	err    error // of the first call that could not send its part of the response
-
-	isHijacked bool
 }
 
 func (w *writer) WriteHeader(status int) {
@@ -78,7 +76,8 @@ func (w *writer) FlushError() error {
 // probe finds out whether the client can still be written to. A short response fits into the server's buffer even
 // after the deadline, and a handler may have moved that.
 func (w *writer) probe() {
-	if w.err == nil && !w.isHijacked {
+	_, err := w.Write(nil)
+	if err != http.ErrHijacked { // after which Flush would panic
 		w.Flush()
 	}
 }
@@ -86,7 +85,7 @@ func (w *writer) probe() {
 func (w *writer) Hijack() (net.Conn, *bufio.ReadWriter, error) {
 	conn, buffered, err := httpedit.Hijack(w.ResponseWriter)
 	if err == nil {
-		w.status, w.isHijacked = cmp.Or(w.status, http.StatusSwitchingProtocols), true
+		w.status = cmp.Or(w.status, http.StatusSwitchingProtocols)
 	}
 	return conn, buffered, err
 }

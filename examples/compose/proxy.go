@@ -82,7 +82,8 @@ func newServer(c config) (*http.Server, error) {
 	if duplicates := table.Conflicts(); len(duplicates) > 0 {
 		return nil, errors.New(duplicates[0].String())
 	}
-	handler := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { serve(table, w, r) })
+	routing := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { serve(table, w, r) })
+	handler := rewritehttp.Handler(nil, &input, routing) // which lets the proxies drop silent clients
 	return &http.Server{Handler: handler, ReadHeaderTimeout: 10 * time.Second, IdleTimeout: 2 * time.Minute}, nil
 }
 

@@ -11,7 +11,6 @@ import (
 	"strings"
 
 	"github.com/readdress/readdress/internal/match/placeholder"
-	"github.com/readdress/readdress/internal/serve/forward"
 	"github.com/readdress/readdress/internal/serve/httpcopy"
 	"github.com/readdress/readdress/internal/serve/nilcheck"
 	"github.com/readdress/readdress/internal/serve/notes"
@@ -146,7 +145,7 @@ func newGuard(function string, next http.Handler, check func(http.Handler) http.
 	if err != nil {
 		panic(fmt.Errorf("rewritehttp: %s: %w", function, err))
 	}
-	return &guard{forward.LendToProxy(next), checked, exempts}
+	return &guard{httpcopy.LendToProxy(next), checked, exempts}
 }
 
 func (g *guard) ServeHTTP(w http.ResponseWriter, r *http.Request) {
@@ -172,7 +171,7 @@ func applyCheck(check func(http.Handler) http.Handler, next http.Handler) (http.
 	if check == nil {
 		return nil, errors.New("check is nil: pass a middleware, such as one that requires a login")
 	}
-	checked := check(withPrivateResponses(forward.LendToProxy(next)))
+	checked := check(withPrivateResponses(httpcopy.LendToProxy(next)))
 	if nilcheck.IsNil(checked) {
 		return nil, errors.New("check has returned nil: return a handler that calls the given one for the requests that may pass")
 	}

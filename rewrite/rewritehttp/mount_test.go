@@ -2,8 +2,10 @@ package rewritehttp_test
 
 import (
 	"fmt"
+	"math"
 	"net/http"
 	"net/http/httptest"
+	"runtime"
 	"strings"
 	"testing"
 
@@ -251,6 +253,23 @@ func TestAllocationsOfMount(t *testing.T) {
 			assert.Equal(t, want, testing.AllocsPerRun(100, func() { h.ServeHTTP(w, r) }), "%s with the pattern %q", target, pattern)
 		}
 	}
+}
+
+// The writer that a Mount lends to its proxies has to fit into that allocation, whose next size is 896 bytes.
+func TestTheAllocationOfAMountHas768Bytes(t *testing.T) {
+	if testsize.Race() {
+		t.Skip("the race detector makes sync.Pool drop what it is given")
+	}
+	h, r, w := rewritehttp.Mount("/app", http.HandlerFunc(func(http.ResponseWriter, *http.Request) {})), read(t, "GET /app/"), headerWriter{}
+	least := uint64(math.MaxUint64) // since other goroutines may allocate too
+	for range 20 {
+		var before, after runtime.MemStats
+		runtime.ReadMemStats(&before)
+		h.ServeHTTP(w, r)
+		runtime.ReadMemStats(&after)
+		least = min(least, after.TotalAlloc-before.TotalAlloc)
+	}
+	assert.EqualValues(t, 768, least)
 }
 
 func TestANoteOfLintStopsNeitherAMountNorAGuard(t *testing.T) {

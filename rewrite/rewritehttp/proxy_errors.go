@@ -1,7 +1,5 @@
 package rewritehttp
 
-// What NewProxy answers if it has no response.
-
 import (
 	"cmp"
 	"context"

@@ -51,6 +51,45 @@ func TestNewProxyAnswersAndLogsErrors(t *testing.T) {
 	}
 }
 
+func TestTheErrorLogHasNoSecretAndNoLongLine(t *testing.T) {
+	var logged strings.Builder
+	proxy := newProxy("http://web/hooks/secret", nil)
+	proxy.Transport = roundTripper(func(r *http.Request) (*http.Response, error) { return nil, errors.New(r.Header.Get("Cause")) })
+	proxy.ErrorLog = log.New(&logged, "", 0)
+	lineFor := func(h http.Handler, r *http.Request, cause string) string {
+		logged.Reset()
+		r.Header.Set("Cause", cause)
+		outcome(h, r)
+		return strings.TrimPrefix(logged.String(), "rewritehttp: 502 for ")
+	}
+	secretive := rewritehttp.Mount("/app", rewritehttp.Handler(rules(rewrite.AddPathPrefix("/secret")), nil, proxy))
+	for _, h := range []http.Handler{proxy, secretive} {
+		for _, target := range []string{"/app/cart;jsessionid=secret/a", "/app/cart%3bjsessionid=secret", "/app/cart?secret"} {
+			assert.Equal(t, "GET /app/cart from web: EOF\n", lineFor(h, read(t, "GET "+target), "EOF"), target)
+			withoutRequestLine := read(t, "GET "+target)
+			withoutRequestLine.RequestURI = ""
+			assert.Equal(t, "GET /app/cart from web: EOF\n", lineFor(h, withoutRequestLine, "EOF"), target)
+		}
+	}
+	assert.Equal(t, `GET / from web: a\nforged line`+"\n", lineFor(proxy, read(t, "GET /"), "a\nforged line"))
+
+	long := strings.Repeat("A", 5000)
+	line := lineFor(proxy, read(t, long+" /"+long), "the cause"+long)
+	assert.LessOrEqual(t, len(line), 1024)
+	assert.Contains(t, line, "from web: the cause")
+}
+
+func TestANameThatNoTransportSendsIsRefused(t *testing.T) {
+	for name, change := range map[string]func(*http.Request){
+		"method":  func(r *http.Request) { r.Method = "GET IT" },
+		"trailer": func(r *http.Request) { r.Trailer = http.Header{"a b": nil} },
+	} {
+		r := read(t, "GET /")
+		change(r)
+		assert.Equal(t, "400", outcome(newProxy("http://web", showTarget), r), name)
+	}
+}
+
 func TestNewProxyLogsTheRemedyForADirector(t *testing.T) {
 	var logged strings.Builder
 	proxy := newProxy("http://web", nil)

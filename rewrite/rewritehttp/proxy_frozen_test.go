@@ -53,42 +53,6 @@ func sendAndStay(t *testing.T, h http.Handler, request string) {
 
 const stalledUpload = "PUT / HTTP/1.1\r\nHost: shop.example\r\nContent-Length: 100\r\n\r\nthe beginning"
 
-// A stalledBody closes a channel when it is read again after the beginning of stalledUpload.
-type stalledBody struct {
-	io.ReadCloser
-	received  int
-	isWaiting chan struct{}
-}
-
-func (b *stalledBody) Read(p []byte) (int, error) {
-	if b.received == len("the beginning") {
-		close(b.isWaiting)
-		b.received++
-	}
-	n, err := b.ReadCloser.Read(p)
-	b.received += n
-	return n, err
-}
-
-func TestADeadlineDoesNotEndTheUploadOfAStalledClient(t *testing.T) {
-	proxy, isWaiting, done := frozenProxy(t), make(chan struct{}), make(chan struct{})
-	ctx, expire := context.WithCancel(t.Context()) // in place of a deadline, which could pass too early
-	defer expire()
-	sendAndStay(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		defer close(done)
-		r = r.WithContext(ctx)
-		r.Body = &stalledBody{ReadCloser: r.Body, isWaiting: isWaiting}
-		proxy.ServeHTTP(w, r)
-	}), stalledUpload)
-	<-isWaiting
-	expire()
-	select {
-	case <-done:
-		t.Error("the request has ended, so the comment of NewProxyTransport is out of date")
-	case <-time.After(100 * time.Millisecond):
-	}
-}
-
 func TestAReadDeadlineEndsTheUploadOfAStalledClient(t *testing.T) {
 	proxy, done := frozenProxy(t), make(chan error, 1)
 	sendAndStay(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

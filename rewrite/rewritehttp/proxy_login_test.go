@@ -13,6 +13,7 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptest"
+	"net/http/httputil"
 	"net/url"
 	"strings"
 	"sync/atomic"
@@ -126,6 +127,18 @@ func TestLoginsThatOverlapSucceedAndAreNotShared(t *testing.T) {
 			assert.Equal(t, "200 bob", bob(ntlmMessage(3, "bob")))
 		}
 	}
+}
+
+func TestALoginThatTheCallerAddsLaterIsNotShared(t *testing.T) {
+	proxy := quietProxy(backendOf(t, func(w http.ResponseWriter, r *http.Request) { io.WriteString(w, r.RemoteAddr) }))
+	prepare := proxy.Rewrite
+	proxy.Rewrite = func(pr *httputil.ProxyRequest) {
+		prepare(pr)
+		if pr.In.URL.Path == "/login" {
+			pr.Out.Header.Set("Authorization", "Negotiate YIIB")
+		}
+	}
+	assert.NotEqual(t, outcome(proxy, read(t, "GET /login")), outcome(proxy, read(t, "GET /")))
 }
 
 func TestAnUnfinishedLoginHoldsOneConnectionForTenSeconds(t *testing.T) {

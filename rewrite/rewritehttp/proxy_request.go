@@ -1,7 +1,5 @@
 package rewritehttp
 
-// What NewProxy makes of a request.
-
 import (
 	"fmt"
 	"net/http"

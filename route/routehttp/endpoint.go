@@ -10,7 +10,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/readdress/readdress/internal/serve/forward"
+	"github.com/readdress/readdress/internal/serve/httpcopy"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 )
@@ -34,7 +34,7 @@ type endpoint struct {
 }
 
 func newEndpoint(r *route.Route[http.Handler], opts *route.Options) endpoint {
-	e := endpoint{handler: forward.LendToProxy(r.Value), pattern: withPlainLiterals(r.Pattern)}
+	e := endpoint{handler: httpcopy.LendToProxy(r.Value), pattern: withPlainLiterals(r.Pattern)}
 	path := cmp.Or(r.Pattern.Path, "/")
 	e.setTexts(r.When.Methods, r.Pattern.Host+path)
 

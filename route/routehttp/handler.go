@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/serve/forward"
 	"github.com/readdress/readdress/internal/serve/httpcopy"
 	"github.com/readdress/readdress/internal/serve/httpedit"
 	"github.com/readdress/readdress/internal/serve/nilcheck"
@@ -120,7 +119,7 @@ func NewHandler(opts *Options, routes ...route.Route[http.Handler]) (http.Handle
 		h.input = *opts.Input
 	}
 	if !nilcheck.IsNil(opts.NotFound) {
-		h.notFound = forward.LendToProxy(opts.NotFound)
+		h.notFound = httpcopy.LendToProxy(opts.NotFound)
 	}
 	return h, nil
 }

@@ -30,7 +30,7 @@ type attempt struct {
 	server *server
 	proxy  httputil.ReverseProxy // a copy of the server's, whose functions belong to this attempt
 	trace  httptrace.ClientTrace
-	ctx    forward.LoanContext
+	ctx    httpcopy.LoanContext
 	in     http.Request // a copy of the original, with the trace
 
 	// If a server crashes on a reused connection, net/http may dial again, so both of these can hold.

@@ -1,7 +1,5 @@
 package forward
 
-// Taking the steps that answer_choice.go chooses for an early answer.
-
 import (
 	"bytes"
 	"context"
@@ -27,7 +25,8 @@ func Settle(res *http.Response) error {
 	switch u := uploadOf(res.Request); {
 	case u == nil, res.Body == nil, u.is(complete):
 	case !u.isHTTP1():
-		if u.claim() == closed { // the body was left open for another backend, and holds the window of its connection
+		wasReturned := u.claim() == returned
+		if wasReturned { // the body was left open for another backend, and holds the window of its connection
 			u.end(attemptIsOver)
 		}
 	case res.StatusCode == http.StatusSwitchingProtocols:
@@ -45,16 +44,19 @@ func Settle(res *http.Response) error {
 // the tunnel would both read from the client. A body that has never been asked for does not count.
 func (u *upload) finishBeforeTunnel() bool {
 	u.update(func() { u.await(func() bool { return u.stage != unread && u.stage != flowing }, maxDiscard) })
-	was := u.shift(stopped, unread, flowing)
-	return was == complete || was != flowing && u.progress() == 0
+	u.shift(ended, unread)
+	was := u.shift(stopped, flowing)
+	return was == complete || was != flowing && !u.hasBytes()
 }
 
-// treat takes one step after another, until the early answer res can be sent.
+// treat takes the steps that answer_choice.go chooses, until the early answer res can be sent.
 func (u *upload) treat(res *http.Response) (err error) {
-	s := situation{res.StatusCode, res.ContentLength, u.length, res.Header.Get("Connection") == "close", u.in.Close, expects100(u.in)}
+	s := situation{status: res.StatusCode, pageLength: res.ContentLength, isStreamWanted: res.Header.Get("Connection") == "close"}
+	s.uploadLength, s.isLastRequest, s.expects100 = u.length, u.in.Close, expects100(u.in)
 	answer, deadline := &earlyAnswer{upload: u, body: res.Body}, time.Now().Add(u.timeToDiscard())
 	res.Body = answer
 	u.update(func() { u.hasOpenAnswer = true })
+	isUploadOver := func() bool { return u.is(complete) || time.Now().After(deadline) }
 	for last := justArrived; err == nil; {
 		switch s.next(last) {
 		case awaitUpload:
@@ -62,10 +64,9 @@ func (u *upload) treat(res *http.Response) (err error) {
 		case holdPage:
 			last, err = answer.hold(res, func() bool { return false })
 		case holdForBackend:
-			last, err = answer.hold(res, func() bool { return u.is(complete) || time.Now().After(deadline) })
+			last, err = answer.hold(res, isUploadOver)
 		case holdForClient:
-			before := u.progress()
-			last, err = answer.hold(res, func() bool { return u.progress() != before || !u.isBlocked() })
+			last, err = answer.hold(res, u.testForMovement())
 		case discardRest:
 			last = u.discardBehindPage()
 		case passOn:
@@ -79,19 +80,26 @@ func (u *upload) treat(res *http.Response) (err error) {
 	return Cause(res.Request, err)
 }
 
+// testForMovement returns a function that reports whether a paused client has gone on.
+func (u *upload) testForMovement() func() bool {
+	var before int64
+	u.update(func() { before = u.total })
+	return func() bool { return u.holds(func() bool { return u.total != before || !u.isReading }) }
+}
+
 // awaitEnd waits as long as the upload moves. The time of a read is the client's, and that between two reads is
 // the backend's. A backend that has not invited the body has not paused.
 func (u *upload) awaitEnd(deadline time.Time) outcome {
 	u.Lock()
 	defer u.Unlock()
 	for u.stage != complete {
-		total, calls, pause := u.total, u.calls, maxBackendPause
-		if calls > 0 {
+		total, wasReading, pause := u.total, u.isReading, maxBackendPause
+		if wasReading {
 			pause = maxClientPause
 		}
-		hasMoved := u.await(func() bool { return u.total != total || u.calls != calls }, min(pause, time.Until(deadline)))
+		hasMoved := u.await(func() bool { return u.total != total || u.isReading != wasReading }, min(pause, time.Until(deadline)))
 		switch {
-		case !hasMoved && calls > 0:
+		case !hasMoved && wasReading:
 			return clientPaused
 		case !hasMoved && total > 0 && u.failure == nil:
 			return backendPaused
@@ -106,10 +114,11 @@ func (u *upload) awaitEnd(deadline time.Time) outcome {
 func (u *upload) discardBehindPage() outcome {
 	why := pageIsHeld
 	why.keepsBody = !expects100(u.in) // or else a pending read would keep the page from the client
-	if !u.end(why) && u.is(stopped) {
-		return gaveUp
+	isWhole := u.end(why)
+	if isWhole || u.is(unread) || u.is(returned) {
+		return nothingIsLeft
 	}
-	return nothingIsLeft
+	return gaveUp
 }
 
 // An earlyAnswer is the body of such a response.
@@ -120,8 +129,8 @@ type earlyAnswer struct {
 	uncount func()       // takes it out of largePages; nil if it is not counted
 }
 
-// hold reads the body ahead, until it ends or grows too large. It asks givesUp before each read. Nothing can
-// interrupt a read, and one in the background could write the trailers while httputil reads them.
+// hold reads the body ahead, and gives res a Content-Length if it is whole. It asks givesUp only between reads, since
+// nothing can interrupt one, and one in the background could write the trailers while httputil reads them.
 func (a *earlyAnswer) hold(res *http.Response, givesUp func() bool) (_ outcome, err error) {
 	buffer := make([]byte, 8<<10)
 	for n := 0; err == nil && a.mayGrow() && !givesUp(); {
@@ -163,7 +172,7 @@ func (a *earlyAnswer) Close() error {
 	if a.uncount != nil {
 		a.uncount()
 	}
-	u, why := a.upload, answerIsClosed
+	u, why := a.upload, answerIsSent
 	if u.length >= 0 && !u.in.Close { // the server then gives the client time to read before it closes the connection
 		why = attemptIsOver
 	}

@@ -1,12 +1,11 @@
 package forward
 
-// How long an exchange may stand still, and what happens then.
-
 import (
 	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"net/http"
 	"os"
 	"time"
@@ -14,6 +13,8 @@ import (
 
 // The buffers of a socket empty in large steps, so a peer that reads 16 KB a second can take nothing for over a minute.
 const defaultSenderPause, defaultReceiverPause = time.Minute, 10 * time.Minute
+
+const never = time.Duration(math.MaxInt64)
 
 // A flow says what one body of an exchange is waiting for.
 type flow int8
@@ -43,12 +44,14 @@ func (s state) limit(forSender, forReceiver time.Duration) (time.Duration, error
 	isUploadOwed := s.request == reading && (s.requestHasLength || s.isHTTP1 && !isStream)
 	isUninvited := s.request == waiting && isAnswered // and yet the backend may be waiting for the body
 	switch {
-	case s.response == done:
+	case s.response == done: // the exchange is over, or has become a tunnel
 		return 0, nil
 	case s.request == reading && !isAnswered && s.isBackendGone: // the transport reports that only after its read
 		return maxSilence, errHungUp
 	case (s.response == writing || isUploadOwed) && !s.hasServer:
 		return 0, nil
+	case s.response == writing && s.request != done && forReceiver > 0: // the proxy may be discarding the upload first
+		return max(forReceiver, 2*maxDiscard), ErrSlowDownload
 	case s.response == writing:
 		return forReceiver, ErrSlowDownload
 	case s.request == writing, isUninvited:
@@ -60,7 +63,7 @@ func (s state) limit(forSender, forReceiver time.Duration) (time.Duration, error
 	case s.response == reading && s.responseHasLength:
 		return forSender, errSilentBackend
 	}
-	return 0, nil
+	return 0, nil // for a connection, for the response's header, or for the next piece of a stream
 }
 
 func (x *exchange) limit() (time.Duration, error) {
@@ -80,19 +83,14 @@ func (x *exchange) move(change func()) {
 // sooner is left alone, and most exchanges set theirs only once. The caller has the lock.
 func (x *exchange) schedule(now time.Duration) {
 	limit, _ := x.limit()
-	due := now + defaultSenderPause
+	due := never
 	if limit > 0 {
-		due = min(due, x.movedAt+limit)
+		due = min(x.movedAt, never-limit) + limit
 	}
-	mustPoll := x.state.request == reading && x.state.response == waiting // only the socket shows a hang-up then
-	if mustPoll {
+	if x.state.request == reading && x.state.response == waiting { // only a look at the socket shows a hang-up then
 		due = min(due, now+maxSilence)
 	}
-	switch isInTime := now < x.dueAt && x.dueAt <= due; {
-	case isInTime, limit <= 0 && !mustPoll:
-	case x.timer == nil:
-		x.dueAt, x.timer = due, time.AfterFunc(due-now, x.tick)
-	default:
+	if due < x.dueAt {
 		x.dueAt = due
 		x.timer.Reset(due - now)
 	}
@@ -110,11 +108,14 @@ func (x *exchange) tick() {
 	}
 	switch {
 	case x.request != nil:
-		x.request.abort(verdict, s.request == reading)
-	case s.response == reading && !x.use.isHTTP2: // the body of an HTTP/1 response cannot be closed during a read
-		x.use.conn.Close()
+		x.request.cancel(verdict)
+	case s.response == reading && x.response.conn != nil: // a request without a body saves the cost of a context
+		x.response.conn.Close()
 	default:
 		x.response.body.Close()
+	}
+	if s.request == reading {
+		x.request.interrupt()
 	}
 }
 
@@ -122,7 +123,7 @@ func (x *exchange) tick() {
 func (x *exchange) judge() (state, error) {
 	x.Lock()
 	defer x.Unlock()
-	x.state.isBackendGone = x.state.isBackendGone || x.use.socket.hasEnded()
+	x.dueAt, x.state.isBackendGone = never, x.state.isBackendGone || x.use.socket.hasEnded()
 	limit, culprit := x.limit()
 	switch now := time.Since(x.began); {
 	case limit <= 0 || now-x.movedAt < limit:

@@ -1,7 +1,5 @@
 package forward
 
-// Which requests must not leave their connection to the next client.
-
 import (
 	"bytes"
 	"context"
@@ -23,12 +21,8 @@ func SecureConnection(pr *httputil.ProxyRequest) {
 	if pr.In.Close && login == BeginsLogin {
 		*out = *out.WithContext(context.WithValue(out.Context(), closingKey{}, true))
 	}
-	header, closes := CloseAfterOffer(out.Header, out.ContentLength != 0)
-	if !closes && login == MayLogIn {
-		header, closes = withClose(header), true
-	}
-	if closes {
-		out.Header["Connection"], out.Close = header["Connection"], true
+	if _, isOffer := CloseAfterOffer(out.Header, out.ContentLength != 0); isOffer || login == MayLogIn {
+		out.Header["Connection"], out.Close = withClose(out.Header)["Connection"], true
 	}
 }
 

@@ -7,16 +7,19 @@
 //     A proxy with another transport has no exchange, and one with another Rewrite no upload, so each works alone.
 //   - No hook can reach the client's connection, so a handler in front lends them its writer in a [Loan].
 //
-// The bytes of a request pass from the client through the upload, any wrapper of the caller's and the exchange's
-// requestBody to the transport. An upload has one stage:
+// The handler's goroutine runs the hooks and reads the response. The transport's own goroutines read the request's body
+// and call the trace, and the clock runs in a timer's. No lock is held while a body is read or closed.
 //
-//	unread   -> flowing    a read begins, or a response shows that this backend has the request
-//	flowing  -> complete   the transport has got the last byte
-//	flowing  -> stopped    upload.end is called, for one of the reasons in upload_end.go
-//	unread   -> closed     the attempt is over, and has left the body whole for another backend
-//	stopped  -> closed     the attempt is over, and the client's body has been closed
-//	closed   -> unread     another exchange begins; without one, the next read leads to flowing
-//	complete -> flowing    the caller has rewound a body that it has stored, and it is read again
+// The transport reads the exchange's requestBody, which reads the upload, perhaps through a wrapper of the caller's.
+// An upload has one stage:
+//
+//	unread, returned -> flowing    a read begins, or a response shows that this backend has the request
+//	flowing          -> complete   the transport has got the last byte; rewinding a stored body leads back
+//	flowing          -> stopped    upload.end is called, and discards the rest
+//	stopped          -> ended      upload.end closes the body
+//	unread           -> ended      a tunnel begins without the body
+//	unread, ended    -> returned   Close ends the attempt, so that another may begin
+//	returned         -> unread     another exchange begins
 //
 // Each body of an exchange has a flow. It is waiting, then alternates between reading from its sender and writing to
 // its receiver, and is finally done. Each such change restarts the clock, and state.limit says how long the next may

@@ -1,11 +1,10 @@
 package forward
 
-// One attempt to get a response.
-
 import (
 	"cmp"
 	"errors"
 	"io"
+	"net"
 	"net/http"
 	"net/http/httptrace"
 	"net/textproto"
@@ -22,14 +21,6 @@ type Sender struct {
 	Report func(*http.Request, error)
 }
 
-// Send is the RoundTrip of a proxy's request.
-func (s Sender) Send(r *http.Request) (*http.Response, error) {
-	if login := LoginOf(r.Header); login != NoLogin {
-		return s.sendLogin(r, login)
-	}
-	return s.send(r)
-}
-
 // send repeats a request that only reads if it has got a surplus, which reuse.go describes.
 func (s Sender) send(r *http.Request) (*http.Response, error) {
 	const maxTries = 5 // each of which uses up one of the connections that have a surplus
@@ -42,7 +33,7 @@ func (s Sender) send(r *http.Request) (*http.Response, error) {
 	}
 }
 
-// An exchange has the state of one attempt. Its lock guards its bodies too.
+// An exchange is one attempt to get a response. Its lock guards the fields below it.
 type exchange struct {
 	Sender
 	given    *http.Request // as the proxy has made it
@@ -56,8 +47,8 @@ type exchange struct {
 	state          state
 	use            socketUse
 	movedAt, dueAt time.Duration // the last change of state, and the next tick
-	timer          *time.Timer   // nil until there has been a limit
-	verdict        error         // why the clock has given the exchange up
+	timer          *time.Timer
+	verdict        error // why the clock has given the exchange up
 }
 
 func newExchange(s Sender, r *http.Request) *exchange {
@@ -70,6 +61,7 @@ func newExchange(s Sender, r *http.Request) *exchange {
 	}
 	x.sent = *x.sent.WithContext(httptrace.WithClientTrace(ctx, &x.trace))
 	x.trace.Got1xxResponse = s.Interim // in place of the hooks that WithClientTrace has just taken over
+	x.update(func() { x.dueAt, x.timer = defaultSenderPause, time.AfterFunc(defaultSenderPause, x.tick) })
 	return x
 }
 
@@ -83,11 +75,14 @@ func (x *exchange) run() (*http.Response, error) {
 	}
 	if err != nil {
 		x.update(x.suspectIfSilent)
-		x.end()
+		x.end() // first, since it waits for a read that may show the cause
 		return nil, x.cause(err)
 	}
 	x.move(func() {
 		x.response = responseBody{x: x, body: res.Body, isEarly: x.state.request != done}
+		if res.ProtoMajor == 1 {
+			x.response.conn = x.use.conn
+		}
 		x.state.response, x.state.responseHasLength, x.state.isRefusal = writing, res.ContentLength >= 0, res.StatusCode > 299
 	})
 	if res.StatusCode == http.StatusSwitchingProtocols { // a tunnel has no clock, and any upload goes on
@@ -112,11 +107,8 @@ func (x *exchange) advanceResponse(next flow) {
 
 // end stops the clock, and takes the request's body from the transport. It may be called more than once.
 func (x *exchange) end() {
-	x.update(func() {
-		if x.state.response = done; x.timer != nil {
-			x.timer.Stop()
-		}
-	})
+	x.advanceResponse(done)
+	x.timer.Stop()
 	if x.request != nil {
 		x.request.end()
 	}
@@ -138,8 +130,9 @@ func (x *exchange) cause(err error) error {
 type responseBody struct {
 	x       *exchange
 	body    io.ReadCloser
-	isEarly bool // it has begun before the end of the request's body
-	isWhole bool // its last piece has been read
+	conn    net.Conn // of an HTTP/1 response, whose body cannot be closed during a read; otherwise nil
+	isEarly bool     // it has begun before the end of the request's body
+	isWhole bool     // its last piece has been read
 }
 
 func (b *responseBody) Read(p []byte) (n int, err error) {

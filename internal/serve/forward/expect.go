@@ -1,16 +1,13 @@
 package forward
 
-// Requests with "Expect: 100-continue". The proxy's server sends the client its 100 when the body is first read,
-// unless the response has begun. So that read has to come in time if the backend asks for the body, and never if
-// the backend refuses it.
-
 import (
-	"math"
 	"net/http"
 	"time"
 )
 
-// An invitation says whether the backend has asked for the body. The package's comment has the transitions.
+// An invitation says whether the backend has asked for the body of a request with "Expect: 100-continue". The proxy's
+// server sends the client its 100 when the body is first read, unless the response has begun. So that read has to come
+// in time if the backend asks for the body, and never if it refuses. The package's comment has the transitions.
 type invitation int8
 
 const (
@@ -34,33 +31,23 @@ func (b *requestBody) gotInvitation() {
 	})
 }
 
-// answerInvitation is called with the status of the final response. If that has followed a 100 at once, it is held back
-// until the first read has ended. Otherwise the client would get no 100, and it and the backend would wait for each
+// answerInvitation gets the status of the final response, under the lock. If that has followed a 100 at once, it is held
+// back until the first read has ended. Otherwise the client would get no 100, and it and the backend would wait for each
 // other. That wait has a limit, because the client may send nothing before it sees the response.
 func (b *requestBody) answerInvitation(status int) {
-	x := b.x
-	x.update(func() {
-		switch {
-		case b.invitation == invited:
-			x.await(func() bool { return b.invitation == settled || b.custody != lent }, maxWaitAroundInvitation)
-		case b.invitation == heard && status > 299:
-			b.invitation = refused
-		case b.invitation == heard:
-			b.invitation = settled
-		}
-	})
+	switch {
+	case b.invitation == invited:
+		b.x.await(func() bool { return b.invitation == settled || b.custody != withTransport }, maxWaitAroundInvitation)
+	case b.invitation == heard && status > 299:
+		b.invitation = refused
+	case b.invitation == heard:
+		b.invitation = settled
+	}
 }
 
-// awaitInvitation comes before each read. After a refusal without a 100, the transport would send the body to keep its
+// awaitInvitation comes before each read, under the lock. After a refusal, the transport would send the body to keep its
 // connection. A failed read would drop that together with the refusal's page, so the read waits for the exchange to end.
 func (b *requestBody) awaitInvitation() {
-	x := b.x
-	x.Lock()
-	defer x.Unlock()
-	if b.invitation == heard { // if nothing follows in time, it was an interim response, such as 103
-		x.await(func() bool { return b.invitation != heard }, maxWaitAroundInvitation)
-	}
-	if b.invitation == refused {
-		x.await(func() bool { return b.custody != lent }, math.MaxInt64)
-	}
+	b.x.await(func() bool { return b.invitation != heard }, maxWaitAroundInvitation) // or else it was a 103 or the like
+	b.x.await(func() bool { return b.invitation != refused || b.custody != withTransport }, never)
 }

@@ -1,7 +1,5 @@
 package forward
 
-// Saying whose fault a failure is.
-
 import (
 	"cmp"
 	"context"

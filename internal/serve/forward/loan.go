@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"context"
 	"crypto/tls"
-	"fmt"
+	"io"
 	"net"
 	"net/http"
-	"net/http/httputil"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -22,34 +22,53 @@ type Loan struct {
 	hasCutOff atomic.Bool
 }
 
-// Begin lends w. The handler has to defer End.
+// LoanKey is the key for the *Loan of a context.
+type LoanKey struct{}
+
+// Outermost returns the value for LoanKey in a context that holds l and has the given parent. An outer Loan is
+// preferred, because a middleware in between may hide the deadlines of the writer.
+func (l *Loan) Outermost(parent context.Context) *Loan {
+	outer, _ := parent.Value(LoanKey{}).(*Loan)
+	return cmp.Or(outer, l)
+}
+
+func loanOf(ctx context.Context) *Loan { return new(Loan).Outermost(ctx) }
+
+// Begin lends w. The handler has to defer End itself, since that recovers.
 func (l *Loan) Begin(w http.ResponseWriter) { l.w = w }
 
-// End takes the writer back, since its connection may serve other requests. If the response to r is being aborted, the
-// server would just close that connection. End resets it for two kinds of clients. One speaks HTTP/1.0, where a response
-// can end with its connection, so that a part would look whole. The other expects a 100, and the server would wait for its body.
+// End takes the writer back, since its connection may serve other requests.
+//
+// If a panic is aborting the response to r, End also resets the connection of two kinds of clients, and then lets the
+// panic go on. For one that speaks HTTP/1.0, a response can end with its connection, so an ordinary close would make
+// a part look whole. For one that expects a 100, the server would wait for the body before it closes.
 func (l *Loan) End(r *http.Request) {
 	l.mu.Lock()
 	w := l.w
 	l.w = nil
 	l.mu.Unlock()
-	if r.ProtoMajor != 1 || r.ProtoMinor != 0 && !expects100(r) {
+	if needsReset := r.ProtoMajor == 1 && (r.ProtoMinor == 0 || expects100(r)); !needsReset {
 		return
 	}
-	if failure := recover(); failure != nil {
-		defer panic(failure)
-		if failure == http.ErrAbortHandler {
-			reset(w)
-		}
+	failure := recover()
+	if failure == http.ErrAbortHandler {
+		reset(serversOwn(w))
+	}
+	if failure != nil {
+		panic(failure)
 	}
 }
 
-// reset ends a connection in a way that its client takes for a failure. Errors leave nothing else to try.
-func reset(w http.ResponseWriter) {
-	if wrapper, isWrapped := w.(interface{ Unwrap() http.ResponseWriter }); isWrapped { // which may wrap the connection too
-		reset(wrapper.Unwrap())
-		return
+// serversOwn returns the writer below all those of middlewares.
+func serversOwn(w http.ResponseWriter) http.ResponseWriter {
+	if wrapper, isWrapped := w.(interface{ Unwrap() http.ResponseWriter }); isWrapped {
+		return serversOwn(wrapper.Unwrap())
 	}
+	return w
+}
+
+// reset ends a connection in a way that its client takes for a failure. After an error, there is nothing else to try.
+func reset(w http.ResponseWriter) {
 	conn, _, err := http.NewResponseController(w).Hijack()
 	if err != nil {
 		return
@@ -66,12 +85,15 @@ func reset(w http.ResponseWriter) {
 }
 
 // cut sets a deadline that has passed. No other kind is ever set on a writer, so none of the program's is extended.
+// In HTTP/1, the server then cancels the context of the whole connection, which must therefore serve no other request.
+// A body that exceeds its MaxBytesReader is the one way to tell it so after the header has been written.
 func (l *Loan) cut(setDeadline func(*http.ResponseController, time.Time) error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.w != nil {
 		l.hasCutOff.Store(true)
-		_ = setDeadline(http.NewResponseController(l.w), time.Unix(1, 0)) // a middleware may hide the method
+		io.ReadAll(http.MaxBytesReader(serversOwn(l.w), io.NopCloser(strings.NewReader("x")), 0))
+		setDeadline(http.NewResponseController(l.w), time.Unix(1, 0)) // which fails if a middleware hides the method
 	}
 }
 
@@ -82,50 +104,7 @@ func (l *Loan) cutReads() {
 	}
 }
 
-// HasClientLeft reports whether a request's context has been canceled, unless that is because a proxy has cut the
-// client off. The server cancels it whenever a read or a write fails.
+// HasClientLeft reports whether a request's context has been canceled, unless a proxy has caused that by a cut.
 func HasClientLeft(ctx context.Context) bool {
 	return ctx.Err() == context.Canceled && !loanOf(ctx).hasCutOff.Load()
-}
-
-// LoanKey is the key for the *Loan of a context.
-type LoanKey struct{}
-
-func loanOf(ctx context.Context) *Loan { return new(Loan).Outermost(ctx) }
-
-// Outermost returns the value for LoanKey in a context that holds l and has the given parent. An outer Loan is
-// preferred, because a middleware in between may hide the deadlines of the writer.
-func (l *Loan) Outermost(parent context.Context) *Loan {
-	outer, _ := parent.Value(LoanKey{}).(*Loan)
-	return cmp.Or(outer, l)
-}
-
-// A LoanContext is a context that holds a Loan. A handler can keep it in an allocation that it makes anyway.
-type LoanContext struct {
-	context.Context
-	Loan
-}
-
-func (c *LoanContext) Value(key any) any {
-	if key == (LoanKey{}) {
-		return c.Outermost(c.Context)
-	}
-	return c.Context.Value(key)
-}
-
-// String keeps a handler that logs its context from logging the writer.
-func (c *LoanContext) String() string { return fmt.Sprint(c.Context) }
-
-// LendToProxy returns h, or if that is a proxy, a handler that makes a Loan for it. It is for guards and routes, which
-// allocate nothing for other handlers.
-func LendToProxy(h http.Handler) http.Handler {
-	if _, isProxy := h.(*httputil.ReverseProxy); !isProxy {
-		return h
-	}
-	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		ctx := &LoanContext{Context: r.Context()}
-		ctx.Begin(w)
-		defer ctx.End(r)
-		h.ServeHTTP(w, r.WithContext(ctx))
-	})
 }

@@ -33,7 +33,16 @@ type reservation struct {
 	*http.Transport
 }
 
-func (s Sender) sendLogin(r *http.Request, login Login) (*http.Response, error) {
+// Send is the RoundTrip of a proxy's request. It chooses the transport for a login, and leaves the rest to send.
+func (s Sender) Send(r *http.Request) (*http.Response, error) {
+	login := LoginOf(r.Header)
+	if login == NoLogin {
+		return s.send(r)
+	}
+	if login == MayLogIn && !r.Close { // the caller has added the credentials after SecureConnection
+		r = r.WithContext(r.Context())
+		r.Close = true
+	}
 	// A TCP listener makes this pointer for each connection, whereas a middleware may let the client choose RemoteAddr.
 	key := loginKey{s.Transport, r.Context().Value(http.LocalAddrContextKey)}
 	if reflect.ValueOf(key.client).Kind() != reflect.Pointer {
@@ -66,7 +75,8 @@ func (s Sender) beginLogin(r *http.Request, key loginKey) (*http.Response, error
 	if earlier, ok := reservations.Swap(key, reserved); ok {
 		earlier.(*reservation).CloseIdleConnections()
 	}
-	latest[loginsBegun.Add(1)%maxLogins].Swap(reserved).expire()
+	oldest := latest[loginsBegun.Add(1)%maxLogins].Swap(reserved)
+	oldest.expire()
 	time.AfterFunc(maxWaitForLogin, reserved.expire)
 	return res, nil
 }

@@ -1,6 +1,7 @@
 package forward
 
 import (
+	"cmp"
 	"sync"
 	"time"
 )
@@ -30,9 +31,10 @@ func (m *monitor) holds(condition func() bool) bool {
 
 // await reports whether a condition has come true within the limit. The caller has the lock, which is free meanwhile.
 func (m *monitor) await(condition func() bool, limit time.Duration) bool {
-	if m.changed == nil {
-		m.changed = sync.NewCond(m)
+	if condition() {
+		return true
 	}
+	m.changed = cmp.Or(m.changed, sync.NewCond(m))
 	isLate := false
 	timer := time.AfterFunc(limit, func() { m.update(func() { isLate = true }) })
 	defer timer.Stop()

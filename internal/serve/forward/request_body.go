@@ -1,7 +1,5 @@
 package forward
 
-// The request's body in one exchange.
-
 import (
 	"bytes"
 	"context"
@@ -9,21 +7,25 @@ import (
 	"net/http/httptrace"
 )
 
-// A custody says who has the body of a request.
+// A custody says who has the body of a request. A transport closes it whenever it stops sending, but that is passed on
+// only when the exchange is over. Until then, the transport may ask for the body again, or the rest of an upload may
+// have to be discarded behind an early answer.
 type custody int8
 
 const (
-	lent     custody = iota // the transport may read it
-	returned                // the transport has called Close, but may ask for the body again
-	released                // that Close has been passed on
+	withTransport custody = iota
+	givenBack             // by Close, or taken back at the end of the exchange; rewind leads back to withTransport
+	released              // Close has been passed on, for good
 )
 
 // A requestBody tells the clock who is waited for. Between two reads, the transport is writing to the backend.
 type requestBody struct {
-	x          *exchange
-	upload     *upload   // which the caller may have wrapped again; nil if there is none
+	x      *exchange
+	upload *upload                 // nil if there is none
+	cancel context.CancelCauseFunc // of the request that is sent
+
+	// These are guarded by the lock of x.
 	source     io.Reader // the body of the given request, after any bytes that are being repeated
-	cancel     context.CancelCauseFunc
 	custody    custody
 	invitation invitation
 	replay     replay
@@ -43,10 +45,10 @@ func (x *exchange) addRequestBody() context.Context {
 	r := x.given
 	ctx, cancel := context.WithCancelCause(r.Context())
 	b := &requestBody{x: x, source: r.Body, cancel: cancel}
-	// A transport of the caller's can send a mirror with the same context, but that has another body and address.
+	// The caller's transport may have wrapped the upload. If the address differs too, it is sending a mirror instead.
 	if u := uploadOf(r); u != nil && (r.Body == u || r.URL.Host == u.address) {
 		b.upload = u
-		u.shift(unread, closed)
+		u.shift(unread, returned)
 	}
 	if expects100(r) {
 		b.invitation, x.trace.Got100Continue = asked, b.gotInvitation
@@ -59,10 +61,10 @@ func (x *exchange) addRequestBody() context.Context {
 }
 
 func (b *requestBody) Read(p []byte) (int, error) {
-	b.awaitInvitation()
 	var source io.Reader
 	b.x.move(func() {
-		if b.custody == lent {
+		b.awaitInvitation()
+		if b.custody == withTransport {
 			source, b.x.state.request = b.source, reading
 		}
 	})
@@ -72,7 +74,8 @@ func (b *requestBody) Read(p []byte) (int, error) {
 	n, err := source.Read(p)
 	b.x.move(func() {
 		b.x.state.request, b.invitation = writing, settled
-		if b.replay.taken += int64(n); b.x.use.isHTTP2 && b.replay.taken <= maxReplay {
+		b.replay.taken += int64(n)
+		if b.x.use.isHTTP2 && b.replay.taken <= maxReplay {
 			b.replay.kept = append(b.replay.kept, p[:n]...)
 		}
 	})
@@ -91,53 +94,53 @@ func (b *requestBody) wroteRequest(info httptrace.WroteRequestInfo) {
 // rewind is the request's GetBody, which the transport calls after Close. In HTTP/2, it does so only if the backend
 // has not run the request, as when the connection has just expired, or when a GOAWAY says so. In HTTP/1, it also
 // does so if it merely deems the request idempotent.
-func (b *requestBody) rewind() (body io.ReadCloser, err error) {
+func (b *requestBody) rewind() (io.ReadCloser, error) {
 	x := b.x
 	if x.given.GetBody != nil { // the caller has stored the body, and the clock does not see that copy
 		x.move(func() { x.state.request = done })
 		return x.given.GetBody()
 	}
-	x.move(func() {
-		mayHaveRun := b.replay.isHeaderWritten && !b.x.use.isHTTP2
-		if mayHaveRun || int64(len(b.replay.kept)) < b.replay.taken || b.custody == released || x.state.request == reading {
-			err = errNotRepeatable
-			return
-		}
-		b.source, b.custody, b.replay = io.MultiReader(bytes.NewReader(b.replay.kept), b.source), lent, replay{}
-		x.state.request, x.state.isBackendGone = waiting, false
-	})
-	return b, err
+	x.Lock()
+	defer x.Unlock()
+	mayHaveRun := b.replay.isHeaderWritten && !x.use.isHTTP2
+	hasLostBytes := int64(len(b.replay.kept)) < b.replay.taken || x.state.request == reading || b.custody == released
+	if mayHaveRun || hasLostBytes {
+		return nil, errNotRepeatable
+	}
+	b.source, b.custody, b.replay = io.MultiReader(bytes.NewReader(b.replay.kept), b.source), withTransport, replay{}
+	x.state.request, x.state.isBackendGone = waiting, false
+	return b, nil
 }
 
 // noteAnswer is called when the transport has returned a response.
 func (b *requestBody) noteAnswer(status int) {
-	b.x.update(func() { b.replay = replay{} })
-	if expects100(b.x.given) {
+	b.x.update(func() {
+		b.replay = replay{}
 		b.answerInvitation(status)
-	} else if u, isDirect := b.x.given.Body.(*upload); isDirect { // the response can overtake the first read
-		u.claim()
+	})
+	if u, isDirect := b.x.given.Body.(*upload); isDirect && !expects100(b.x.given) {
+		u.claim() // the transport is about to read it, but the response can overtake that
 	}
 	b.releaseIfDue()
 }
 
 func (b *requestBody) Close() error {
-	b.x.move(func() { b.custody, b.x.state.isBackendGone = max(b.custody, returned), true })
+	b.x.move(func() { b.custody, b.x.state.isBackendGone = max(b.custody, givenBack), true })
 	b.releaseIfDue()
 	return nil
 }
 
-// releaseIfDue passes Close on once the exchange is over. Until then, the transport may ask for the body again, or the
-// rest of an upload may have to be discarded behind an early answer. An HTTP/2 client needs Close sooner, to get back
-// the window of its connection, or to end a read that the transport is waiting for.
+// releaseIfDue passes Close on. An HTTP/2 client needs that before the end of the exchange, to get back the window of
+// its connection, or to end a read that the transport is waiting for.
 func (b *requestBody) releaseIfDue() {
-	isDue := false
-	b.x.update(func() {
-		s := b.x.state
-		isNeeded := !s.isHTTP1 && (s.response != waiting || s.request == reading)
-		if isDue = b.custody == returned && (s.response == done || isNeeded); isDue {
-			b.custody = released
-		}
-	})
+	b.x.Lock()
+	s := b.x.state
+	isUrgent := !s.isHTTP1 && (s.response != waiting || s.request == reading)
+	isDue := b.custody == givenBack && (s.response == done || isUrgent)
+	if isDue {
+		b.custody = released
+	}
+	b.x.Unlock()
 	if isDue {
 		b.x.given.Body.Close()
 	}
@@ -146,20 +149,19 @@ func (b *requestBody) releaseIfDue() {
 // end is called when the exchange is over. If the caller has rejected an early answer, its wrapper may keep Close from
 // the upload. Without a declared length, a fallback would then take the rest for the whole.
 func (b *requestBody) end() {
-	defer b.cancel(nil)
 	b.Close()
 	if u := b.upload; u != nil && u.length < 0 && b.x.response.isEarly && u.is(flowing) {
 		u.Close()
 	}
+	b.cancel(nil)
 }
 
-// abort gives the exchange up, and ends any read that is pending.
-func (b *requestBody) abort(verdict error, isReading bool) {
-	b.cancel(verdict)
-	if isReading && b.upload != nil {
-		b.upload.end(timeIsUp)
-	} else if isReading {
-		loanFor(b.x.given).cutReads()
-		b.x.given.Body.Close()
+// interrupt ends the pending read of an exchange that the clock has given up.
+func (b *requestBody) interrupt() {
+	if b.upload != nil {
+		b.upload.end(requestIsOver)
+		return
 	}
+	loanFor(b.x.given).cutReads()
+	b.x.given.Body.Close()
 }

@@ -39,7 +39,7 @@ func (x *exchange) gotConn(info httptrace.GotConnInfo) {
 }
 
 func (x *exchange) speaksHTTP2(conn net.Conn) bool {
-	if secure, isTLS := conn.(*tls.Conn); isTLS {
+	if secure, isTLS := conn.(interface{ ConnectionState() tls.ConnectionState }); isTLS {
 		return secure.ConnectionState().NegotiatedProtocol == "h2"
 	}
 	p := x.Transport.Protocols

@@ -1,11 +1,5 @@
 package forward
 
-// The body of a request on its way to a backend.
-//
-// Three parties can read the body of an HTTP/1 request: the transport, a second backend to which the caller falls back,
-// and the proxy's own server, which discards what is left when the response begins. If two of them each get a part of
-// a chunked body, the one that reads its end takes that part for the whole. An upload keeps them apart.
-
 import (
 	"cmp"
 	"context"
@@ -25,11 +19,16 @@ const (
 	unread   stage = iota // another backend can still get all of it
 	flowing               // the transport is sending it
 	complete              // the transport has got all of it
-	stopped               // the transport gets no more, so that its backend cannot take a part for the whole
-	closed                // the transport has given it back unfinished
+	stopped               // the transport gets no more, and the rest may be discarded
+	ended                 // the body has been closed before its end
+	returned              // the attempt is over, and the next may try to read it
 )
 
 // An upload is what the transport reads in place of the client's body.
+//
+// Three parties can read the body of an HTTP/1 request: the transport, a second backend to which the caller falls back,
+// and the proxy's own server, which discards what is left when the response begins. If two of them each get a part of
+// a chunked body, the one that reads its end takes that part for the whole. An upload keeps them apart.
 type upload struct {
 	in      *http.Request // the client's request
 	source  io.ReadCloser // its body, or a substitute that the caller has put in pr.Out
@@ -40,10 +39,9 @@ type upload struct {
 
 	monitor
 	stage          stage
-	calls          int   // how many calls of the body are in progress, each of which may be waiting for the client
+	isReading      bool  // a read of source is pending, and a middleware's reader allows no second one beside it
 	total, earlier int64 // the bytes that have been read, and those of them that were read before this attempt
-	failure        error // of a read, if it is the client's fault
-	restErr        error // why nothing more of a stopped upload is read, which is io.EOF if nothing is left
+	failure        error // of the transport's read, if that is the client's fault
 	hasOpenAnswer  bool  // an early answer is being passed on, which will end the upload when it is closed
 }
 
@@ -70,8 +68,6 @@ type seekingNopCloser struct{ io.ReadSeeker }
 
 func (seekingNopCloser) Close() error { return nil }
 
-func hasBody(r *http.Request) bool { return r.Body != nil && r.Body != http.NoBody }
-
 // loanFor returns the Loan by which a read of the body of r can be ended. A mirror that reads from a pipe gets an
 // empty one, because it may share the context of the client's request, and must not cut that off.
 func loanFor(r *http.Request) *Loan {
@@ -89,94 +85,88 @@ func uploadOf(r *http.Request) (u *upload) {
 	return u
 }
 
-func (u *upload) isHTTP1() bool { return u.in.ProtoMajor < 2 }
+func hasBody(r *http.Request) bool { return r.Body != nil && r.Body != http.NoBody }
+func isComparable(v any) bool      { return reflect.ValueOf(v).Comparable() }
+func (u *upload) isHTTP1() bool    { return u.in.ProtoMajor < 2 }
+func (u *upload) is(s stage) bool  { return u.holds(func() bool { return u.stage == s }) }
+func (u *upload) isBlocked() bool  { return u.holds(func() bool { return u.isReading }) }
+func (u *upload) hasBytes() bool   { return u.holds(func() bool { return u.total > 0 }) }
 
 // hasSubstitute reports whether the transport reads a body of the caller's, which need not come from the client at all.
 func (u *upload) hasSubstitute() bool {
 	return reflect.TypeOf(u.source) != reflect.TypeOf(u.in.Body) || isComparable(u.source) && u.source != u.in.Body
 }
 
-func isComparable(body io.ReadCloser) bool { return reflect.ValueOf(body).Comparable() }
-
-// enter makes a transition. The caller has the lock.
-func (u *upload) enter(next stage) {
+// enter goes to the next stage if the upload is in one of the given ones. The caller has the lock.
+func (u *upload) enter(next stage, from ...stage) {
+	if !slices.Contains(from, u.stage) {
+		return
+	}
 	if next == flowing {
 		u.loan.uploads.Add(1)
-	}
-	if u.stage == flowing {
+	} else if u.stage == flowing {
 		u.loan.uploads.Add(-1)
 	}
 	u.stage = next
 }
 
-// shift enters the next stage if the upload is in one of the given ones, and returns the stage that it was in.
+// shift is enter for a caller without the lock. It returns the stage that the upload was in.
 func (u *upload) shift(next stage, from ...stage) (was stage) {
 	u.update(func() {
-		if was = u.stage; slices.Contains(from, was) {
-			u.enter(next)
-		}
+		was = u.stage
+		u.enter(next, from...)
 	})
 	return was
 }
 
 // claim notes that no other backend will get the upload, although nothing may have been read yet.
-func (u *upload) claim() (was stage) { return u.shift(flowing, unread, closed) }
-
-func (u *upload) is(s stage) bool { return u.holds(func() bool { return u.stage == s }) }
-
-func (u *upload) progress() (total int64) {
-	u.update(func() { total = u.total })
-	return total
-}
+func (u *upload) claim() (was stage) { return u.shift(flowing, unread, returned) }
 
 // Read goes on reading after the end, because a caller may have stored the body and rewound it.
 func (u *upload) Read(p []byte) (int, error) {
-	if u.claim() == closed && !u.isHTTP1() {
+	wasReturned := u.claim() == returned
+	if wasReturned && !u.isHTTP1() {
 		u.in.Body.Close() // a transport for HTTP/2 can call Close just before its first read, and then waits for that read
 	}
 	mayRead := false
 	u.update(func() {
-		if mayRead = u.stage != stopped && u.calls == 0; mayRead { // the read of an earlier attempt may still be pending
-			u.calls++
-		}
+		mayRead = (u.stage == flowing || u.stage == complete) && !u.isReading // as an earlier attempt may still be
+		u.isReading = u.isReading || mayRead
 	})
 	if !mayRead {
 		return 0, errStopped
 	}
 	n, err := u.source.Read(p)
-	u.update(func() { err = u.noteRead(n, err) })
+	u.update(func() {
+		u.isReading, u.total = false, u.total+int64(n)
+		err = u.interpret(err)
+		if err == io.EOF || u.total-u.earlier == u.length { // a middleware's reader may keep the EOF for the next read
+			u.enter(complete, flowing)
+		} else {
+			u.enter(flowing, complete)
+		}
+	})
 	// If a response begins before its client has been told to continue, the server closes the body. The transport
-	// drops its connection when it learns of that, so the response gets some time to arrive first.
+	// drops its connection when it learns of that, so the response gets a second to arrive first.
 	if errors.Is(err, http.ErrBodyReadAfterClose) && u.holds(func() bool { return u.hasOpenAnswer && u.total == 0 }) {
 		time.Sleep(time.Second)
 	}
 	return n, err
 }
 
-// noteRead takes the result of a read, and returns the error for the transport. The caller has the lock.
-func (u *upload) noteRead(n int, err error) error {
-	u.calls--
-	u.total += int64(n)
-	received := u.total - u.earlier
+// interpret returns what the transport gets for the error of a read. The caller has the lock.
+func (u *upload) interpret(err error) error {
+	isEmpty := u.total == u.earlier // in this attempt
 	switch {
-	case u.restErr != nil: // the proxy has ended this read itself
-	case err == io.EOF && received == 0 && (u.earlier > 0 || isSpent(u.source)):
-		err = errSpent
-	case u.stage == complete && received > 0 && errors.Is(err, http.ErrBodyReadAfterClose):
+	case err == io.EOF && isEmpty && (u.earlier > 0 || isSpent(u.source)):
+		return errSpent
+	case u.stage == complete && !isEmpty && errors.Is(err, http.ErrBodyReadAfterClose):
 		// The transport reads once more after the last byte. If the response has begun by then, the server has
 		// closed the body, and that failure would cut the response off. See https://go.dev/issue/40747.
-		err = io.EOF
-	case err != nil && err != io.EOF && !u.hasSubstitute():
-		u.failure = clientsFault(u.in.Context(), err)
-		err = cmp.Or(u.failure, err)
+		return io.EOF
+	case err == nil, err == io.EOF, u.stage == ended, u.hasSubstitute(): // so the client has not caused a failure
+		return err
 	}
-	switch {
-	case u.stage == stopped:
-		u.restErr = cmp.Or(u.restErr, err)
-	case err == io.EOF, received == u.length: // a middleware's reader may keep the EOF for the next read
-		u.enter(complete)
-	default:
-		u.enter(flowing)
-	}
-	return err
+	u.failure = clientsFault(u.in.Context(), err)
+	return cmp.Or(u.failure, err)
 }

@@ -4,11 +4,10 @@ package forward
 //
 // In HTTP/2, it is enough to close the body. In HTTP/1, the rest of the upload still arrives on the connection. If that
 // is closed too early, a client that reads only after sending gets a reset in place of its response. But Go's server
-// finishes no response while a read of the body is pending. So the rest is discarded as long as it keeps coming,
-// within limits, and a client that has fallen silent is cut off.
+// finishes no response while a read of the body is pending. So the rest is discarded as long as it keeps coming, for
+// maxDiscard at most. Closing the body can take as long again, and a client that is silent by then is cut off.
 
 import (
-	"cmp"
 	"context"
 	"io"
 	"math"
@@ -17,35 +16,46 @@ import (
 	"time"
 )
 
-const (
-	maxDiscard = 5 * time.Second // for the rest of an upload
-	maxSilence = time.Second     // of a client whose backend is done
-)
+const maxDiscard, maxSilence = 5 * time.Second, time.Second
 
 // A reason says why an upload ends, and what becomes of its rest.
 type reason struct {
 	maxBytes  int64         // how much is discarded
 	patience  time.Duration // how long the client may send nothing meanwhile
-	keepsBody bool          // the body is not closed yet, because the response is still to be sent
+	keepsBody bool          // the body is closed later, when the response has been sent
 }
 
 var (
-	pageIsHeld     = reason{maxBytes: math.MaxInt64, patience: maxDiscard, keepsBody: true}
-	answerIsClosed = reason{maxBytes: math.MaxInt64, patience: maxSilence}
-	attemptIsOver  = reason{maxBytes: 256 << 10, patience: maxSilence} // the server would discard as much, but wait for ever
-	timeIsUp       = reason{}
+	// ModifyResponse has a whole page, and lets the upload finish so that the client can keep its connection.
+	pageIsHeld = reason{maxBytes: math.MaxInt64, patience: maxDiscard, keepsBody: true}
+	// An early answer has been sent, and the server is about to close the connection abruptly.
+	answerIsSent = reason{maxBytes: math.MaxInt64, patience: maxSilence}
+	// The attempt is over in any other way. The server would discard as much, but wait for it without a limit.
+	attemptIsOver = reason{maxBytes: 256 << 10, patience: maxSilence}
+	// The clock or the ErrorHandler gives the request up.
+	requestIsOver = reason{}
 )
 
 // end stops an upload and gets rid of its rest. It reports whether the client has sent all of it. An upload that no
 // backend has claimed is left alone, so that another can still get it. end may be called more than once.
 func (u *upload) end(why reason) (isWhole bool) {
 	was := u.shift(stopped, flowing)
-	if was == unread || was == closed {
+	if was == unread || was == returned || was == ended {
 		return false
 	}
 	isWhole = was == complete || u.isHTTP1() && u.discard(why)
-	if !why.keepsBody {
-		u.closeBody(isWhole)
+	if why.keepsBody {
+		return isWhole
+	}
+	u.shift(ended, stopped)
+	u.noteSpent()
+	switch {
+	case !u.isHTTP1():
+		u.closeHTTP2()
+	case isWhole:
+		u.source.Close()
+	default:
+		u.closeHTTP1()
 	}
 	return isWhole
 }
@@ -54,22 +64,24 @@ func (u *upload) end(why reason) (isWhole bool) {
 // Each read has a goroutine of its own, because without a Loan nothing can interrupt it.
 func (u *upload) discard(why reason) bool {
 	deadline, buffer := time.Now().Add(u.timeToDiscard()), make([]byte, 32<<10)
+	var lastErr error
+	readPiece := func() {
+		n, err := u.source.Read(buffer)
+		u.loan.hasCutOff.CompareAndSwap(false, IsTimeout(err)) // the server's ReadTimeout acts like a cut
+		u.update(func() { u.isReading, u.total, lastErr = false, u.total+int64(n), err })
+	}
 	u.Lock()
 	defer u.Unlock()
-	start, isIdle := u.total, func() bool { return u.calls == 0 }
-	for u.restErr == nil && u.total-start < why.maxBytes && time.Now().Before(deadline) {
-		if isIdle() {
-			u.calls++
-			go func() {
-				n, err := u.source.Read(buffer)
-				u.update(func() { u.noteRead(n, err) })
-			}()
+	for start := u.total; u.stage == stopped && lastErr == nil && u.total-start < why.maxBytes && time.Now().Before(deadline); {
+		if !u.isReading { // or else the transport's last read is still pending
+			u.isReading = true
+			go readPiece()
 		}
-		if !u.await(isIdle, min(why.patience, time.Until(deadline))) {
+		if !u.await(func() bool { return !u.isReading }, min(why.patience, time.Until(deadline))) {
 			break
 		}
 	}
-	return u.restErr == io.EOF
+	return lastErr == io.EOF
 }
 
 // timeToDiscard leaves half of the request's remaining time for sending the response.
@@ -84,30 +96,20 @@ func (u *upload) timeToDiscard() time.Duration {
 	return limit
 }
 
-// closeBody keeps any other backend from getting what is left. In HTTP/1, the server's Close waits for a pending read,
-// and then reads on by itself. In HTTP/2, it ends that read, but a middleware's reader may not pass the call on.
-func (u *upload) closeBody(isWhole bool) {
-	body := u.in.Body
-	if u.isHTTP1() {
-		body = u.source // a substitute decides for itself whether the client's body is concerned
+// closeHTTP1 limits the server's Close, which waits for a pending read, and then reads up to 256 KB by itself.
+// A substitute decides for itself whether to pass the call on to the client's body.
+func (u *upload) closeHTTP1() {
+	if u.isBlocked() {
+		u.loan.cutReads()
 	}
-	if !isWhole {
-		u.update(func() { u.restErr = cmp.Or(u.restErr, errStopped) })
-		time.AfterFunc(maxDiscard, u.cutIfBlocked)
-	}
-	if !isWhole && u.isHTTP1() {
-		u.cutIfBlocked()
-	}
-	u.update(func() { u.calls++ })
-	u.noteSpent()
-	body.Close() // nobody waits for its error
-	u.update(func() { u.calls-- })
+	defer time.AfterFunc(maxDiscard, u.loan.cutReads).Stop()
+	u.source.Close()
 }
 
-func (u *upload) isBlocked() bool { return u.holds(func() bool { return u.calls > 0 }) }
-
-func (u *upload) cutIfBlocked() {
-	if u.isBlocked() {
+// closeHTTP2 frees the window of the client's connection. It also ends a pending read, unless a middleware hides Close.
+func (u *upload) closeHTTP2() {
+	u.in.Body.Close()
+	if !u.holds(func() bool { return u.await(func() bool { return !u.isReading }, maxSilence) }) {
 		u.loan.cutReads()
 	}
 }
@@ -118,22 +120,26 @@ func (u *upload) Close() error {
 	if u.hasSubstitute() { // which another attempt may need until the request ends
 		context.AfterFunc(u.in.Context(), func() { u.source.Close() })
 	}
-	if u.shift(closed, unread) == unread || u.holds(func() bool { return u.hasOpenAnswer }) {
+	wasUnread := u.shift(returned, unread) == unread
+	if wasUnread || u.holds(func() bool { return u.hasOpenAnswer }) {
 		return nil
 	}
 	u.end(attemptIsOver)
-	if !u.isBlocked() {
-		u.update(func() { u.earlier, u.restErr = u.total, nil })
-		u.shift(closed, stopped)
-	}
+	u.update(func() {
+		if !u.isReading {
+			u.earlier = u.total
+			u.enter(returned, ended)
+		}
+	})
 	return nil
 }
 
 // Abandon ends the upload of a request r that has failed for good, before its error is written to w. httputil would
-// close the body too, but could wait for ever. Nothing is discarded, since a middleware may have the body retried.
+// close the body too, but without a limit. Nothing is discarded, since a middleware that hides Close may still retry.
 func Abandon(w http.ResponseWriter, r *http.Request) {
-	if u := uploadOf(r); u != nil && u.isHTTP1() && u.claim() != complete {
-		u.end(timeIsUp)
+	if u := uploadOf(r); u != nil && u.isHTTP1() && !u.is(complete) {
+		u.claim()
+		u.end(requestIsOver)
 		w.Header().Set("Connection", "close")
 	}
 }
@@ -144,11 +150,10 @@ func Abandon(w http.ResponseWriter, r *http.Request) {
 var spent sync.Map
 
 func (u *upload) noteSpent() {
-	ctx, body := u.in.Context(), u.source
-	mayLookEmpty := u.length < 0 && isComparable(body) && u.progress() > 0
-	if mayLookEmpty && ctx.Value(http.ServerContextKey) != nil && ctx.Done() != nil {
-		spent.Store(body, true)
-		context.AfterFunc(ctx, func() { spent.Delete(body) })
+	ctx, mayLookEmpty := u.in.Context(), u.length < 0 && u.hasBytes()
+	if mayLookEmpty && isComparable(u.source) && ctx.Value(http.ServerContextKey) != nil && ctx.Done() != nil {
+		spent.Store(u.source, true)
+		context.AfterFunc(ctx, func() { spent.Delete(u.source) })
 	}
 }
 

@@ -277,3 +277,41 @@ func TestTheRefusalOfAnUninvitedUploadMayTakeItsTime(t *testing.T) {
 		assert.Equal(t, http.StatusUnauthorized, res.StatusCode, "there is no 100 before it")
 	})
 }
+
+// The server cancels the context of a connection if its deadline passes after the body has been read.
+func TestAConnectionThatWasCutServesNoOtherRequest(t *testing.T) {
+	simulate(t, "", func(t *testing.T) {
+		proxy, _ := proxyTo(answering(t, ""), 1)
+		proxy.ErrorHandler = nil
+		front, _ := observe(t, new(http.Server), http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			io.Copy(io.Discard, r.Body)
+			r.Body, r.ContentLength = io.NopCloser(dripping(t, 2, 10*time.Second)), -1 // as if it were slow to convert
+			proxy.ServeHTTP(w, r)
+		}))
+		res, err := front.post(1, strings.NewReader("order"), 5)
+		require.NoError(t, err)
+		assert.Equal(t, http.StatusBadGateway, res.StatusCode)
+		assert.True(t, res.Close)
+	})
+}
+
+func TestAFailureWhileTheRestIsDiscardedDoesNotClearTheBackend(t *testing.T) {
+	simulate(t, "", func(t *testing.T) {
+		proxy, _ := proxyTo(answering(t, ""), 1)
+		front, nextRecord := observe(t, &http.Server{ReadTimeout: 3 * time.Second}, proxy)
+		go front.post(1, dripping(t, 100, 700*time.Millisecond), -1)
+		assert.Equal(t, http.StatusBadGateway, nextRecord().Status)
+	})
+}
+
+func TestTheTimeOfDiscardingIsNoPauseOfTheClient(t *testing.T) {
+	simulate(t, "", func(t *testing.T) {
+		proxy, transport := proxyTo(answering(t, refusal), 1)
+		transport.MaxReceiverPause = time.Second
+		front, nextRecord := observe(t, new(http.Server), proxy)
+		res, err := front.post(1, dripping(t, 10, 400*time.Millisecond), -1)
+		require.NoError(t, err)
+		assert.Equal(t, http.StatusUnauthorized, res.StatusCode)
+		assert.NoError(t, nextRecord().Err)
+	})
+}

@@ -6,7 +6,7 @@
 //   - copyKey finds the latest copy, whether or not that remembers its rewrite.
 //   - recordKey finds the latest [Record], which leads to the earlier ones and to their Mounts.
 //   - proxiedKey finds the [Proxied] of a request that rewritehttp.NewProxy has prepared.
-//   - forward.LoanKey finds the writer that a Mount has lent to the proxies behind it.
+//   - forward.LoanKey finds the writer that a Mount or a [LoanContext] has lent to the proxies behind it.
 //   - trustKey is there if rewritehttp.TrustHTTPS has believed the request.
 //   - publicKindsKey has the [Kinds] of rewritehttp.Public. They are meant for the mounts around
 //     that handler, so a Mount inside it hides them.

@@ -24,7 +24,7 @@ import (
 
 func stripsAndRestores(proxy http.Handler) http.Handler { return rewritehttp.Mount("/app", proxy) }
 
-func keepsPrefix(proxy http.Handler) http.Handler { return proxy }
+func keepsPrefix(proxy http.Handler) http.Handler { return rewritehttp.Handler(nil, nil, proxy) }
 
 func onlyStrips(proxy http.Handler) http.Handler {
 	return rewritehttp.Mount("/app", rewritehttp.Public(proxy))

@@ -138,7 +138,7 @@ func TestLiveNginxPageProxyPass(t *testing.T) {
 
 	mux := http.NewServeMux()
 	mux.Handle("/app/", rewritehttp.Mount("/app", quietProxy(backend)))
-	mux.Handle("/keep/", quietProxy(backend))
+	mux.Handle("/keep/", rewritehttp.Handler(nil, nil, quietProxy(backend)))
 	library := serving(t, mux)
 	assert.Equal(t, "http://shop.example/cart?a=1", library.answer("shop.example", "/app/cart?a=1"))
 	assert.Equal(t, "http://shop.example/keep/cart?a=1", library.answer("shop.example", "/keep/cart?a=1"))
@@ -195,6 +195,7 @@ func TestLiveNginxPageReadTimeout(t *testing.T) {
 	library := serving(t, proxy)
 	assert.Equal(t, "504", library.answer("shop.example", "/frozen"))
 	assert.Equal(t, "begun and ended", library.answer("shop.example", "/pause"))
+	assert.Equal(t, "begun and ended", serving(t, withPauses(backend, shortLimit)).answer("shop.example", "/pause"), "a stream has no limit")
 }
 
 func TestLiveNginxPageSendTimeout(t *testing.T) {
@@ -211,6 +212,14 @@ func TestLiveNginxPageSendTimeout(t *testing.T) {
 	go conn.Write(make([]byte, beyondSockets))
 	go func() { statuses <- statusOn(conn) }()
 	assert.False(t, happens(statuses, beyondLimit), "ResponseHeaderTimeout is no counterpart")
+	assert.Equal(t, 504, serving(t, withPauses(backend, shortLimit)).post(beyondSockets))
+}
+
+// withPauses returns the library's proxy with one limit for both kinds of pauses.
+func withPauses(backend string, limit time.Duration) http.Handler {
+	proxy, transport := quietProxy(backend), rewritehttp.NewProxyTransport()
+	proxy.Transport, transport.MaxSenderPause, transport.MaxReceiverPause = transport, limit, limit
+	return rewritehttp.Handler(nil, nil, proxy)
 }
 
 func TestLiveNginxPageClientsThatSendNoRequest(t *testing.T) {
@@ -240,7 +249,8 @@ func TestLiveNginxPageClientsThatStall(t *testing.T) {
 	nginx := nginxBefore(t, backend, "client_body_timeout 250ms; send_timeout 250ms; proxy_buffering off;")
 	gateway := gatewayBefore(t, backend, "", &sitehttp.Options{ClientTimeout: shortLimit})
 	library := listening(t, &http.Server{Handler: quietProxy(backend), ReadTimeout: shortLimit, WriteTimeout: shortLimit})
-	for name, s := range map[string]*server{"nginx": nginx, "gateway": gateway, "library": library} {
+	pauses := serving(t, withPauses(backend, shortLimit))
+	for name, s := range map[string]*server{"nginx": nginx, "gateway": gateway, "library": library, "pauses": pauses} {
 		_, err := io.ReadAll(s.begin(headOfPost(2) + "a"))
 		assert.NotErrorIs(t, err, os.ErrDeadlineExceeded, "%s waits for the rest of the body", name)
 		s.begin(plainGet)
@@ -248,7 +258,7 @@ func TestLiveNginxPageClientsThatStall(t *testing.T) {
 	}
 }
 
-// nginx and the gateway limit each pause, whereas the fields of http.Server limit the whole.
+// nginx, the gateway and the proxy's transport limit each pause, whereas the fields of http.Server limit the whole.
 func TestLiveNginxPageSteadyTransfers(t *testing.T) {
 	const limit, pieces = 400 * time.Millisecond, 30
 	trickle := func(w io.Writer, flush func() error) {
@@ -267,7 +277,8 @@ func TestLiveNginxPageSteadyTransfers(t *testing.T) {
 	nginx := nginxBefore(t, backend, "client_body_timeout 400ms; send_timeout 400ms; proxy_buffering off;")
 	gateway := gatewayBefore(t, backend, "", &sitehttp.Options{ClientTimeout: limit})
 	library := listening(t, &http.Server{Handler: quietProxy(backend), ReadTimeout: limit, WriteTimeout: limit})
-	for name, s := range map[string]*server{"nginx": nginx, "gateway": gateway, "library": library} {
+	pauses := serving(t, withPauses(backend, limit))
+	for name, s := range map[string]*server{"nginx": nginx, "gateway": gateway, "library": library, "pauses": pauses} {
 		conn := s.begin(headOfPost(pieces))
 		go trickle(conn, func() error { return nil })
 		_, page, _ := s.tryGet("shop.example", "/", nil)

@@ -5,6 +5,7 @@ package manual_test
 import (
 	"bufio"
 	"context"
+	"crypto/rand"
 	"crypto/x509"
 	"fmt"
 	"io"
@@ -76,6 +77,7 @@ func TestTheErrorsOfA400(t *testing.T) {
 		{"/", "Connection: X-User\r\nX-User: ann\r\n"},
 		{"/", "X-User: ann\r\nX_User: bob\r\n"},
 		{"/", "Connection: Upgrade\r\nUpgrade: é\r\n"},
+		{"/", "Transfer-Encoding: chunked\r\nTrailer: a b\r\n\r\n0\r\n"},
 		{"/", "Transfer-Encoding: chunked\r\n\r\nno length"},
 	}
 	texts := firstCells(t, "The proxy answers 400")
@@ -163,7 +165,7 @@ func TestTheLogOfA502Or504(t *testing.T) {
 		{frozen, func(tr *http.Transport) { tr.ResponseHeaderTimeout = time.Millisecond }, 504},
 	}
 	texts := firstCells(t, "The proxy answers 502 or 504")
-	require.Len(t, texts, len(incidents)+1)
+	require.Len(t, texts, len(incidents)+3)
 	var cause error
 	observed := func(h http.Handler) http.Handler {
 		return observehttp.Handler(h, func(_ *http.Request, rec observehttp.Record) { cause = rec.Err })
@@ -181,7 +183,16 @@ func TestTheLogOfA502Or504(t *testing.T) {
 		http.Redirect(w, r, fmt.Sprint("http://", r.Context().Value(http.LocalAddrContextKey), "/other"), http.StatusFound)
 	})
 	assert.Equal(t, http.StatusBadGateway, get(observed(rewritehttp.NewProxy(straying.JoinPath("/v2"))), "/").Code)
+	assert.ErrorContains(t, cause, texts[len(incidents)+2])
+
+	impatient, transport := rewritehttp.NewProxy(&url.URL{Scheme: "http", Host: silentTarget(t).Host}), rewritehttp.NewProxyTransport()
+	impatient.Transport, impatient.ErrorLog, transport.MaxReceiverPause = transport, log.New(io.Discard, "", 0), 50*time.Millisecond
+	w := httptest.NewRecorder()
+	observed(impatient).ServeHTTP(w, httptest.NewRequest("PUT", "/", rand.Reader))
+	assert.Equal(t, http.StatusGatewayTimeout, w.Code)
 	assert.ErrorContains(t, cause, texts[len(incidents)])
+	// The tests of package forward provoke a surplus, which needs a simulated clock.
+	assert.Contains(t, repo.Read(t, "internal/serve/forward/fault.go"), texts[len(incidents)+1])
 
 	roots := x509.NewCertPool()
 	roots.AddCert(secure.Certificate())

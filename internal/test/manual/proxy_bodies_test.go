@@ -115,24 +115,31 @@ func TestTheValuesOfRequestTrailersAreLost(t *testing.T) {
 	}
 }
 
-func TestLiveRemedyForABrokenDownloadBehindNginx(t *testing.T) {
+func TestLiveRemediesForABrokenDownloadBehindNginx(t *testing.T) {
 	nginx, front := live.Find(t, "nginx", "nginx-light"), live.ReserveAddr(t)
-	proxy := serving(t, rewritehttp.NewProxy(serving(t, func(w http.ResponseWriter, _ *http.Request) {
+	proxy := rewritehttp.NewProxy(serving(t, func(w http.ResponseWriter, _ *http.Request) {
 		w.Write(make([]byte, 100_000))
 		panic(http.ErrAbortHandler)
-	})).ServeHTTP)
+	}))
+	handler := rewritehttp.Handler(nil, nil, proxy)
+	secure := httptest.NewTLSServer(handler)
+	defer secure.Close()
 	// 1.0 is the default of nginx 1.22.
 	live.StartNginx(t, front, fmt.Sprintf(`server {
 	listen %[1]s;
-	location /1.0 { proxy_pass %[2]s; proxy_http_version 1.0; }
+	proxy_http_version 1.0;
+	location /bare { proxy_pass %[2]s; }
 	location /1.1 { proxy_pass %[2]s; proxy_http_version 1.1; }
+	location /handler { proxy_pass %[3]s; }
+	location /tls { proxy_pass %[4]s; }
 }
-`, front, proxy), nginx)
-	for path, want := range map[string]error{"/1.0": nil, "/1.1": io.ErrUnexpectedEOF} {
+`, front, serving(t, proxy.ServeHTTP), serving(t, handler.ServeHTTP), secure.URL), nginx)
+	for path, wantWhole := range map[string]bool{"/bare": true, "/1.1": false, "/handler": false, "/tls": false} {
 		res, err := http.Get("http://" + front + path)
-		require.NoError(t, err)
-		_, err = io.ReadAll(res.Body)
-		res.Body.Close()
-		assert.Equal(t, want, err, path)
+		if err == nil {
+			_, err = io.ReadAll(res.Body)
+			res.Body.Close()
+		}
+		assert.Equal(t, wantWhole, err == nil && res.StatusCode == http.StatusOK, path)
 	}
 }
