@@ -137,7 +137,7 @@ type aborted struct{ error }
 func (a aborted) Unwrap() []error { return []error{a.error, http.ErrAbortHandler} }
 
 // addOutcome describes the response to r, whose handler has panicked with failure, unless that is nil. whyBroken is
-// nil unless a proxy has given up an exchange.
+// nil unless a proxy knows a cause.
 func (rec *Record) addOutcome(r *http.Request, w *writer, failure any, whyBroken error) {
 	// The server cancels the context after its own WriteTimeout too.
 	hasLeft := (forward.HasClientLeft(r.Context()) || showsClientGone(r, w.err)) && !forward.IsTimeout(w.err)
@@ -154,7 +154,7 @@ func (rec *Record) addOutcome(r *http.Request, w *writer, failure any, whyBroken
 	case isBroken && (errors.Is(whyBroken, forward.ErrSlowUpload) || errors.Is(whyBroken, forward.ErrSlowDownload)):
 		rec.Err = whyBroken
 	case isBroken && whyBroken != nil:
-		rec.Err = aborted{whyBroken}
+		rec.Err = aborted{fmt.Errorf("observehttp: the response has broken off: %w", whyBroken)}
 	case hasLeft && (isBroken || rec.Status == httpcopy.StatusClientLeft):
 		rec.Err = context.Canceled
 	case w.err != nil:

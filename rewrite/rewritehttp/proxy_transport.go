@@ -23,8 +23,8 @@ import (
 //     1.5 seconds, because a POST is lost if its backend closes the connection first.
 //   - It speaks HTTP/2 over TLS, even if you set TLSClientConfig. For a plain gRPC backend, set Protocols.
 //   - It gives a backend one second to refuse an upload with "Expect: 100-continue" before the body is sent.
-//   - It watches its connections, to notice a hang-up during an upload, bytes behind the end of a response, and an HTTP/2
-//     connection that has died. A DialContext of your own has to return the old one's connection, which is no *net.TCPConn.
+//   - Its DialContext wraps each connection, to notice a hang-up during an upload, bytes behind the end of a response, and
+//     HTTP/2 that has been dead for a request of a second or more. Yours has to call it, and to return that connection.
 //
 // The proxies of [NewProxy] share one already. Make your own to change a setting, and then use it for all your proxies
 // and across reloads, because each has its own idle connections. A ServerName in TLSClientConfig applies to every

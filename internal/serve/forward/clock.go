@@ -103,15 +103,16 @@ func (x *exchange) tick() {
 		return
 	}
 	x.Report(x.given, verdict)
-	if errors.Is(verdict, ErrSlowDownload) {
+	// The server closes a connection whose write has failed, which makes a stream look whole in HTTP/1.0.
+	if errors.Is(verdict, ErrSlowDownload) && (s.responseHasLength || x.given.ProtoAtLeast(1, 1)) {
 		loanOf(x.given.Context()).cut((*http.ResponseController).SetWriteDeadline)
 	}
-	switch {
-	case x.request != nil:
+	if x.request != nil {
 		x.request.cancel(verdict)
-	case s.response == reading && x.response.conn != nil: // a request without a body saves the cost of a context
+	}
+	if s.response == reading && x.response.conn != nil {
 		x.response.conn.Close()
-	default:
+	} else if s.response != waiting {
 		x.response.body.Close()
 	}
 	if s.request == reading {

@@ -43,11 +43,16 @@ var stalls = map[string]struct {
 	culprit  string
 	isSender bool
 }{
-	"the client sends nothing":                {2, readAll, 408, "client", true},
-	"the client takes nothing":                {0, sendLarge, 200, "client", false},
-	"the client takes nothing after a POST":   {1, func(w http.ResponseWriter, r *http.Request) { readAll(w, r); sendLarge(w, r) }, 200, "client", false},
-	"the backend sends nothing":               {0, sendHalf, 200, "backend", true},
-	"the backend sends nothing after a POST":  {1, func(w http.ResponseWriter, r *http.Request) { readAll(w, r); sendHalf(w, r) }, 200, "backend", true},
+	"the client sends nothing":               {2, readAll, 408, "client", true},
+	"the client takes nothing":               {0, sendLarge, 200, "client", false},
+	"the client takes nothing after a POST":  {1, func(w http.ResponseWriter, r *http.Request) { readAll(w, r); sendLarge(w, r) }, 200, "client", false},
+	"the backend sends nothing":              {0, sendHalf, 200, "backend", true},
+	"the backend sends nothing after a POST": {1, func(w http.ResponseWriter, r *http.Request) { readAll(w, r); sendHalf(w, r) }, 200, "backend", true},
+	"the backend takes nothing after its header": {200, func(w http.ResponseWriter, _ *http.Request) {
+		http.NewResponseController(w).EnableFullDuplex()
+		w.Header().Set("Content-Length", "2000000")
+		drip(w, 2, forever)
+	}, 200, "backend", false},
 	"the backend takes nothing of the upload": {200, func(http.ResponseWriter, *http.Request) { time.Sleep(forever) }, 504, "backend", false},
 }
 
@@ -66,7 +71,7 @@ func TestASilentPeerIsGivenUpAtItsLimit(t *testing.T) {
 					}
 					go func() {
 						res, err := front.post(version, body, int64(c.pieces)*40_000)
-						if err == nil && c.isSender {
+						if err == nil && (c.isSender || c.culprit == "backend") {
 							io.Copy(io.Discard, res.Body)
 						}
 					}()
@@ -83,7 +88,7 @@ func TestASilentPeerIsGivenUpAtItsLimit(t *testing.T) {
 					if c.isSender && (version == 1 || c.culprit == "backend") {
 						limit = forSender
 					}
-					assert.Equal(t, limit, rec.Duration)
+					assert.InDelta(t, limit, rec.Duration, float64(time.Second)) // an early answer first waits for its upload
 					assert.Equal(t, c.status, rec.Status)
 					assert.ErrorContains(t, rec.Err, "the "+c.culprit+" has")
 					assert.Equal(t, c.culprit == "backend" && c.status == 200, errors.Is(rec.Err, http.ErrAbortHandler))

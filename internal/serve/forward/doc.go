@@ -19,7 +19,7 @@
 //	stopped          -> ended      upload.end closes the body
 //	unread           -> ended      a tunnel begins without the body
 //	unread, ended    -> returned   Close ends the attempt, so that another may begin
-//	returned         -> unread     another exchange begins
+//	returned         -> unread     the exchange is over, so that its transport has no more reads
 //
 // Each body of an exchange has a flow. It is waiting, then alternates between reading from its sender and writing to
 // its receiver, and is finally done. Each such change restarts the clock, and state.limit says how long the next may

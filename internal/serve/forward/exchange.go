@@ -14,11 +14,9 @@ import (
 // A Sender sends the requests of a proxy.
 type Sender struct {
 	Transport                        *http.Transport
-	MaxSenderPause, MaxReceiverPause time.Duration // as in rewritehttp.ProxyTransport
-	// Interim is the only hook that gets interim responses, whatever the request's trace has. It may be nil.
-	Interim func(status int, header textproto.MIMEHeader) error
-	// Report is told why a response is about to break off, since httputil passes that on to nobody.
-	Report func(*http.Request, error)
+	MaxSenderPause, MaxReceiverPause time.Duration                         // as in rewritehttp.ProxyTransport
+	Interim                          func(int, textproto.MIMEHeader) error // the only hook that gets interim responses; it may be nil
+	Report                           func(*http.Request, error)            // is told why a response breaks off, which httputil tells nobody
 }
 
 // send repeats a request that only reads if it has got a surplus, which reuse.go describes.
@@ -149,9 +147,9 @@ func (b *responseBody) Read(p []byte) (n int, err error) {
 	}
 	if err != nil && err != io.EOF {
 		err = b.x.cause(err)
-	}
-	if errors.Is(err, ErrSlowUpload) {
-		b.x.Report(b.x.given, err)
+		if errors.Is(err, ErrSlowUpload) || !HasClientLeft(b.x.given.Context()) {
+			b.x.Report(b.x.given, err)
+		}
 	}
 	return n, err
 }

@@ -35,8 +35,10 @@ func (b *requestBody) gotInvitation() {
 // back until the first read has ended. Otherwise the client would get no 100, and it and the backend would wait for each
 // other. That wait has a limit, because the client may send nothing before it sees the response.
 func (b *requestBody) answerInvitation(status int) {
+	isImplied := b.invitation == heard && status <= 299 && b.x.use.isHTTP2 // whose transport sends the body a second later
 	switch {
-	case b.invitation == invited:
+	case b.invitation == invited, isImplied:
+		b.invitation = invited
 		b.x.await(func() bool { return b.invitation == settled || b.custody != withTransport }, maxWaitAroundInvitation)
 	case b.invitation == heard && status > 299:
 		b.invitation = refused

@@ -11,13 +11,10 @@ import (
 	"github.com/readdress/readdress/rewrite"
 )
 
-// The errors that a client causes by taking too long.
+// The first two are the errors that a client causes by taking too long.
 var (
-	ErrSlowUpload   = fmt.Errorf("rewritehttp: the client has not sent its upload in time: %w", rewrite.ErrRefused)
-	ErrSlowDownload = errors.New("rewritehttp: the client has stopped taking the response")
-)
-
-var (
+	ErrSlowUpload    = fmt.Errorf("rewritehttp: the client has not sent its upload in time: %w", rewrite.ErrRefused)
+	ErrSlowDownload  = errors.New("rewritehttp: the client has stopped taking the response")
 	errSilentBackend = errors.New("rewritehttp: the backend has stopped sending its response")
 	errFullBackend   = errors.New("rewritehttp: the backend has stopped taking the upload")
 	errHungUp        = errors.New("rewritehttp: the backend has hung up during the upload")

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math"
 	"net"
 	"net/http"
 	"net/http/httptest"
@@ -125,4 +126,24 @@ func TestABrokenStreamDoesNotLookWholeInHTTP10(t *testing.T) {
 			assert.Equal(t, path == "/broken", isOfTLS && strings.Contains(failure.Op, "local error"), "%s, %s over TLS: %v", name, path, failure)
 		}
 	}
+}
+
+func TestAStreamThatAnHTTP10ClientHasStalledDoesNotLookWhole(t *testing.T) {
+	isBackendFree := make(chan struct{})
+	backend := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		defer close(isBackendFree)
+		drip(w, math.MaxInt, 0)
+	}))
+	defer backend.Close()
+	proxy, transport := rewritehttp.NewProxy(&url.URL{Scheme: "http", Host: backend.Listener.Addr().String()}), rewritehttp.NewProxyTransport()
+	proxy.Transport, proxy.ErrorLog, transport.MaxReceiverPause = transport, quiet, 100*time.Millisecond
+	front := httptest.NewServer(rewritehttp.Handler(nil, nil, proxy))
+	defer front.Close()
+	conn, err := net.Dial("tcp", front.Listener.Addr().String())
+	require.NoError(t, err)
+	defer conn.Close()
+	io.WriteString(conn, "GET / HTTP/1.0\r\nHost: shop.example\r\n\r\n")
+	<-isBackendFree
+	_, err = io.Copy(io.Discard, conn)
+	assert.Error(t, err)
 }

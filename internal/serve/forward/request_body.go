@@ -48,7 +48,6 @@ func (x *exchange) addRequestBody() context.Context {
 	// The caller's transport may have wrapped the upload. If the address differs too, it is sending a mirror instead.
 	if u := uploadOf(r); u != nil && (r.Body == u || r.URL.Host == u.address) {
 		b.upload = u
-		u.shift(unread, returned)
 	}
 	if expects100(r) {
 		b.invitation, x.trace.Got100Continue = asked, b.gotInvitation
@@ -125,7 +124,12 @@ func (b *requestBody) noteAnswer(status int) {
 }
 
 func (b *requestBody) Close() error {
-	b.x.move(func() { b.custody, b.x.state.isBackendGone = max(b.custody, givenBack), true })
+	x := b.x
+	x.move(func() { b.custody, x.state.isBackendGone = max(b.custody, givenBack), true })
+	// A read that is just ending can still be repeated, so it gets a moment before it is interrupted.
+	x.update(func() {
+		x.await(func() bool { return x.state.request != reading || x.state.response != waiting }, maxBackendPause)
+	})
 	b.releaseIfDue()
 	return nil
 }
@@ -150,8 +154,11 @@ func (b *requestBody) releaseIfDue() {
 // the upload. Without a declared length, a fallback would then take the rest for the whole.
 func (b *requestBody) end() {
 	b.Close()
-	if u := b.upload; u != nil && u.length < 0 && b.x.response.isEarly && u.is(flowing) {
-		u.Close()
+	if u := b.upload; u != nil {
+		if u.length < 0 && b.x.response.isEarly && u.is(flowing) {
+			u.Close()
+		}
+		u.shift(unread, returned)
 	}
 	b.cancel(nil)
 }

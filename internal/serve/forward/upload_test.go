@@ -315,3 +315,34 @@ func TestTheTimeOfDiscardingIsNoPauseOfTheClient(t *testing.T) {
 		assert.NoError(t, nextRecord().Err)
 	})
 }
+
+func TestAFallbackCanTakeTheRequestOfTheErrorHandler(t *testing.T) {
+	for _, version := range []int{1, 2} {
+		simulate(t, fmt.Sprint(version), func(t *testing.T) {
+			down, transport := proxyTo(network{}, 1)
+			transport.DialContext = func(context.Context, string, string) (net.Conn, error) { return nil, net.ErrClosed }
+			up, _ := proxyTo(serveFunc(t, countingEcho(new(counter))), 1)
+			down.ErrorHandler = func(w http.ResponseWriter, r *http.Request, _ error) { up.ServeHTTP(w, r) }
+			res, err := serve(t, &http.Server{Handler: down}).post(version, strings.NewReader("order"), 5)
+			require.NoError(t, err)
+			page, _ := io.ReadAll(res.Body)
+			assert.Equal(t, "order", string(page))
+		})
+	}
+}
+
+func TestAClientIsInvitedIfAnHTTP2BackendBeginsItsAnswerWithoutA100(t *testing.T) {
+	simulate(t, "", func(t *testing.T) {
+		proxy, _ := proxyTo(serveFunc(t, func(w http.ResponseWriter, r *http.Request) {
+			http.NewResponseController(w).Flush()
+			time.Sleep(5 * time.Second)
+		}), 2)
+		conn, _ := serve(t, &http.Server{Handler: proxy}).dial(t.Context(), "", "")
+		io.WriteString(conn, "PUT / HTTP/1.1\r\nHost: a\r\nExpect: 100-continue\r\nContent-Length: 5\r\n\r\n")
+		res, err := http.ReadResponse(bufio.NewReader(conn), nil)
+		require.NoError(t, err)
+		require.Equal(t, http.StatusContinue, res.StatusCode)
+		io.WriteString(conn, "order")
+		assert.Equal(t, "200 ", readAnswer(conn))
+	})
+}

@@ -30,7 +30,7 @@ type Facts struct {
 	Runs           []Run
 	Tries          []*Try // the last maxTries
 	Err            error
-	Break          error // why a proxy has given up an exchange, which explains a response that has broken off
+	Break          error // why an exchange of a proxy has ended early, which explains a response that has broken off
 }
 
 const maxTries = 64
@@ -179,7 +179,7 @@ func Fail(r *http.Request, err error) {
 	Edit(r, func(f *Facts) { f.Err = httpcopy.WithoutURL(cause) })
 }
 
-// Break notes why a proxy has given up the exchange of r.
+// Break notes why the exchange of r has ended early.
 func Break(r *http.Request, cause error) { Edit(r, func(f *Facts) { f.Break = cause }) }
 
 // Refuse notes err, and answers 400 with its text.
