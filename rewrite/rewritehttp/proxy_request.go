@@ -28,7 +28,7 @@ func prepare(pr *httputil.ProxyRequest, target *url.URL) {
 	}
 	replaceForwarded(pr)
 	withdrawH2C(pr.Out.Header)
-	forward.SecureConnection(pr)
+	forward.IsolateConnection(pr)
 	forward.WrapUpload(pr)
 	*pr.Out = *pr.Out.WithContext(notes.Begin(pr.Out, "", pr.Out.URL))
 }

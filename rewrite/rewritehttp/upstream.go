@@ -51,7 +51,7 @@ func SetUpstream(pr *httputil.ProxyRequest, target *url.URL) {
 	restoreQuery(pr)
 	sendTo(pr, target)
 	withdrawH2C(pr.Out.Header)
-	forward.SecureConnection(pr)
+	forward.IsolateConnection(pr)
 	if pr.In.ProtoMajor < 2 {
 		forward.WrapUpload(pr)
 	}

@@ -12,7 +12,7 @@ import (
 )
 
 // A pause of the client or of the backend may mean that it is waiting for the answer to move.
-const maxClientPause, maxBackendPause = 500 * time.Millisecond, 100 * time.Millisecond
+const clientLull, backendLull = 500 * time.Millisecond, 100 * time.Millisecond
 
 // A client that reads nothing keeps its page in memory, at almost no cost to itself. So only a few pages can be large.
 const maxHeldPage, maxSmallPage, maxLargePages = 1 << 20, 32 << 10, 64
@@ -23,10 +23,10 @@ var largePages atomic.Int32 // how many are held, by all proxies
 // a page breaks off while it is held.
 func Settle(res *http.Response) error {
 	switch u := uploadOf(res.Request); {
-	case u == nil, res.Body == nil, u.is(complete):
+	case u == nil, res.Body == nil, u.is(complete): // nothing has been overtaken
 	case !u.isHTTP1():
-		wasReturned := u.claim() == returned
-		if wasReturned { // the body was left open for another backend, and holds the window of its connection
+		wasGivenBack := u.claim() == betweenAttempts
+		if wasGivenBack { // the body was left open for another backend, and holds the window of its connection
 			u.end(attemptIsOver)
 		}
 	case res.StatusCode == http.StatusSwitchingProtocols:
@@ -44,9 +44,9 @@ func Settle(res *http.Response) error {
 // the tunnel would both read from the client. A body that has never been asked for does not count.
 func (u *upload) finishBeforeTunnel() bool {
 	u.update(func() { u.await(func() bool { return u.stage != unread && u.stage != flowing }, maxDiscard) })
-	u.shift(ended, unread)
-	was := u.shift(stopped, flowing)
-	return was == complete || was != flowing && !u.hasBytes()
+	u.shift(from{unread}, closed)
+	wasFlowing := u.shift(from{flowing}, stopped) == flowing // the wait has run out in the middle of the body
+	return !wasFlowing && (u.is(complete) || !u.hasBytes())
 }
 
 // treat takes the steps that answer_choice.go chooses, until the early answer res can be sent.
@@ -66,7 +66,7 @@ func (u *upload) treat(res *http.Response) (err error) {
 		case holdForBackend:
 			last, err = answer.hold(res, isUploadOver)
 		case holdForClient:
-			last, err = answer.hold(res, u.testForMovement())
+			last, err = answer.hold(res, u.watchClient())
 		case discardRest:
 			last = u.discardBehindPage()
 		case passOn:
@@ -80,8 +80,8 @@ func (u *upload) treat(res *http.Response) (err error) {
 	return Cause(res.Request, err)
 }
 
-// testForMovement returns a function that reports whether a paused client has gone on.
-func (u *upload) testForMovement() func() bool {
+// watchClient returns a function that reports whether a paused client has gone on.
+func (u *upload) watchClient() func() bool {
 	var before int64
 	u.update(func() { before = u.total })
 	return func() bool { return u.holds(func() bool { return u.total != before || !u.isReading }) }
@@ -93,9 +93,9 @@ func (u *upload) awaitEnd(deadline time.Time) outcome {
 	u.Lock()
 	defer u.Unlock()
 	for u.stage != complete {
-		total, wasReading, pause := u.total, u.isReading, maxBackendPause
+		total, wasReading, pause := u.total, u.isReading, backendLull
 		if wasReading {
-			pause = maxClientPause
+			pause = clientLull
 		}
 		hasMoved := u.await(func() bool { return u.total != total || u.isReading != wasReading }, min(pause, time.Until(deadline)))
 		switch {
@@ -113,27 +113,27 @@ func (u *upload) awaitEnd(deadline time.Time) outcome {
 // discardBehindPage leaves an unread upload alone, because reading that would tell its client to continue.
 func (u *upload) discardBehindPage() outcome {
 	why := pageIsHeld
-	why.keepsBody = !expects100(u.in) // or else a pending read would keep the page from the client
+	why.keepsBody = !expects100(u.in) // with Expect, a pending read would keep the page from the client
 	isWhole := u.end(why)
-	if isWhole || u.is(unread) || u.is(returned) {
+	if isWhole || u.is(unread) || u.is(betweenAttempts) {
 		return nothingIsLeft
 	}
 	return gaveUp
 }
 
-// An earlyAnswer is the body of such a response.
+// An earlyAnswer is the body of a response that has overtaken its upload.
 type earlyAnswer struct {
-	upload  *upload
-	body    io.ReadCloser
-	held    bytes.Buffer // its beginning, if that has been read ahead
-	uncount func()       // takes it out of largePages; nil if it is not counted
+	upload   *upload
+	body     io.ReadCloser
+	held     bytes.Buffer // its beginning, if that has been read ahead
+	freeSlot func()       // takes it out of largePages; nil if it is not counted
 }
 
 // hold reads the body ahead, and gives res a Content-Length if it is whole. It asks givesUp only between reads, since
 // nothing can interrupt one, and one in the background could write the trailers while httputil reads them.
 func (a *earlyAnswer) hold(res *http.Response, givesUp func() bool) (_ outcome, err error) {
 	buffer := make([]byte, 8<<10)
-	for n := 0; err == nil && a.mayGrow() && !givesUp(); {
+	for n := 0; err == nil && a.reserveRoom() && !givesUp(); {
 		n, err = a.body.Read(buffer)
 		a.held.Write(buffer[:n])
 	}
@@ -147,21 +147,23 @@ func (a *earlyAnswer) hold(res *http.Response, givesUp func() bool) (_ outcome, 
 	return pageIsWhole, nil
 }
 
-func (a *earlyAnswer) mayGrow() bool {
-	if a.held.Len() <= maxSmallPage || a.uncount != nil {
+// reserveRoom reports whether more may be held, and takes a slot in largePages if that needs one.
+func (a *earlyAnswer) reserveRoom() bool {
+	if a.held.Len() <= maxSmallPage || a.freeSlot != nil {
 		return a.held.Len() < maxHeldPage
 	}
 	if largePages.Add(1) > maxLargePages {
 		largePages.Add(-1)
 		return false
 	}
-	a.uncount = sync.OnceFunc(func() { largePages.Add(-1) })
-	context.AfterFunc(a.upload.in.Context(), a.uncount) // in case the caller replaces the body without closing it
+	a.freeSlot = sync.OnceFunc(func() { largePages.Add(-1) })
+	context.AfterFunc(a.upload.in.Context(), a.freeSlot) // in case the caller replaces the body without closing it
 	return true
 }
 
 func (a *earlyAnswer) Read(p []byte) (int, error) {
 	if a.held.Len() > 0 {
+		a.upload.touch()
 		return a.held.Read(p)
 	}
 	return a.body.Read(p)
@@ -169,8 +171,8 @@ func (a *earlyAnswer) Read(p []byte) (int, error) {
 
 // Close ends the upload too.
 func (a *earlyAnswer) Close() error {
-	if a.uncount != nil {
-		a.uncount()
+	if a.freeSlot != nil {
+		a.freeSlot()
 	}
 	u, why := a.upload, answerIsSent
 	if u.length >= 0 && !u.in.Close { // the server then gives the client time to read before it closes the connection
@@ -178,7 +180,7 @@ func (a *earlyAnswer) Close() error {
 	}
 	u.end(why)
 	u.update(func() { u.hasOpenAnswer = false })
-	if u.isBlocked() { // a transport for HTTP/2 would wait for that read
+	if u.hasPendingRead() { // a transport for HTTP/2 would wait for that read
 		go a.body.Close()
 		return nil
 	}

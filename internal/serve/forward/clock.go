@@ -31,7 +31,7 @@ type state struct {
 	request, response                   flow
 	requestHasLength, responseHasLength bool
 	isRefusal                           bool // the response has a status above 299
-	isBackendGone                       bool // the transport has closed the request's body, or its connection has ended
+	isSendingOver                       bool // the transport has closed the request's body, or its connection has ended
 	isHTTP1                             bool // the client speaks that
 	hasServer                           bool // the request has come from a server, and not from the program itself
 }
@@ -46,12 +46,10 @@ func (s state) limit(forSender, forReceiver time.Duration) (time.Duration, error
 	switch {
 	case s.response == done: // the exchange is over, or has become a tunnel
 		return 0, nil
-	case s.request == reading && !isAnswered && s.isBackendGone: // the transport reports that only after its read
+	case s.request == reading && !isAnswered && s.isSendingOver: // the transport reports that only after its read
 		return maxSilence, errHungUp
 	case (s.response == writing || isUploadOwed) && !s.hasServer:
 		return 0, nil
-	case s.response == writing && s.request != done && forReceiver > 0: // the proxy may be discarding the upload first
-		return max(forReceiver, 2*maxDiscard), ErrSlowDownload
 	case s.response == writing:
 		return forReceiver, ErrSlowDownload
 	case s.request == writing, isUninvited:
@@ -66,10 +64,6 @@ func (s state) limit(forSender, forReceiver time.Duration) (time.Duration, error
 	return 0, nil // for a connection, for the response's header, or for the next piece of a stream
 }
 
-func (x *exchange) limit() (time.Duration, error) {
-	return x.state.limit(cmp.Or(x.MaxSenderPause, defaultSenderPause), cmp.Or(x.MaxReceiverPause, defaultReceiverPause))
-}
-
 // move makes a change under the lock, and restarts the clock.
 func (x *exchange) move(change func()) {
 	x.update(func() {
@@ -82,7 +76,7 @@ func (x *exchange) move(change func()) {
 // schedule lets tick run no later than the limit is reached. An early tick does no harm, so a timer that is due
 // sooner is left alone, and most exchanges set theirs only once. The caller has the lock.
 func (x *exchange) schedule(now time.Duration) {
-	limit, _ := x.limit()
+	limit, _ := x.state.limit(x.MaxSenderPause, x.MaxReceiverPause)
 	due := never
 	if limit > 0 {
 		due = min(x.movedAt, never-limit) + limit
@@ -124,8 +118,8 @@ func (x *exchange) tick() {
 func (x *exchange) judge() (state, error) {
 	x.Lock()
 	defer x.Unlock()
-	x.dueAt, x.state.isBackendGone = never, x.state.isBackendGone || x.use.socket.hasEnded()
-	limit, culprit := x.limit()
+	x.dueAt, x.state.isSendingOver = never, x.state.isSendingOver || x.use.socket.hasEnded()
+	limit, culprit := x.state.limit(x.MaxSenderPause, x.MaxReceiverPause)
 	switch now := time.Since(x.began); {
 	case limit <= 0 || now-x.movedAt < limit:
 		x.schedule(now)

@@ -13,20 +13,21 @@
 // The transport reads the exchange's requestBody, which reads the upload, perhaps through a wrapper of the caller's.
 // An upload has one stage:
 //
-//	unread, returned -> flowing    a read begins, or a response shows that this backend has the request
-//	flowing          -> complete   the transport has got the last byte; rewinding a stored body leads back
-//	flowing          -> stopped    upload.end is called, and discards the rest
-//	stopped          -> ended      upload.end closes the body
-//	unread           -> ended      a tunnel begins without the body
-//	unread, ended    -> returned   Close ends the attempt, so that another may begin
-//	returned         -> unread     the exchange is over, so that its transport has no more reads
+//	unread, betweenAttempts -> flowing           a read begins, or a response shows that this backend has the request
+//	flowing                 -> complete          the transport has got the last byte
+//	complete                -> flowing           a further read gets no EOF, as when a stored body has been rewound
+//	flowing                 -> stopped           upload.end is called, and discards the rest
+//	stopped                 -> closed            upload.end closes the body
+//	unread                  -> closed            a tunnel begins without the body
+//	unread, closed          -> betweenAttempts   Close ends the attempt, so that another may begin
+//	betweenAttempts         -> unread            the exchange is over, so that its transport has no more reads
 //
 // Each body of an exchange has a flow. It is waiting, then alternates between reading from its sender and writing to
 // its receiver, and is finally done. Each such change restarts the clock, and state.limit says how long the next may
 // take. A request with "Expect: 100-continue" also has an invitation:
 //
 //	asked -> heard     the backend has sent its first byte
-//	heard -> invited   that was a 100 Continue
+//	heard -> invited   that was a 100 Continue, or in HTTP/2 a final status below 300
 //	heard -> refused   that was a final status above 299
-//	any   -> settled   a read has ended, or a lower final status has come without a 100
+//	any   -> settled   a read has ended, or in HTTP/1 a status below 300 has come without a 100
 package forward

@@ -19,6 +19,14 @@ type Sender struct {
 	Report                           func(*http.Request, error)            // is told why a response breaks off, which httputil tells nobody
 }
 
+// Send is the RoundTrip of a proxy's request.
+func (s Sender) Send(r *http.Request) (*http.Response, error) {
+	if login := LoginOf(r.Header); login != NoLogin {
+		return s.sendLogin(r, login)
+	}
+	return s.send(r)
+}
+
 // send repeats a request that only reads if it has got a surplus, which reuse.go describes.
 func (s Sender) send(r *http.Request) (*http.Response, error) {
 	const maxTries = 5 // each of which uses up one of the connections that have a surplus
@@ -50,6 +58,7 @@ type exchange struct {
 }
 
 func newExchange(s Sender, r *http.Request) *exchange {
+	s.MaxSenderPause, s.MaxReceiverPause = cmp.Or(s.MaxSenderPause, defaultSenderPause), cmp.Or(s.MaxReceiverPause, defaultReceiverPause)
 	x, ctx := &exchange{Sender: s, given: r, sent: *r, began: time.Now()}, r.Context()
 	x.state = state{request: done, hasServer: ctx.Value(http.ServerContextKey) != nil, isHTTP1: r.ProtoMajor < 2}
 	x.trace.GotConn, x.trace.GotFirstResponseByte = x.gotConn, x.gotFirstByte

@@ -5,6 +5,7 @@ import (
 	"context"
 	"io"
 	"net/http/httptrace"
+	"time"
 )
 
 // A custody says who has the body of a request. A transport closes it whenever it stops sending, but that is passed on
@@ -38,7 +39,7 @@ type replay struct {
 	kept            []byte // all of those, if it is on HTTP/2 and they are at most maxReplay
 }
 
-const maxReplay = 64 << 10
+const maxReplay, maxWaitForLastRead = 64 << 10, 100 * time.Millisecond
 
 // addRequestBody returns the context for the request that is sent.
 func (x *exchange) addRequestBody() context.Context {
@@ -48,6 +49,7 @@ func (x *exchange) addRequestBody() context.Context {
 	// The caller's transport may have wrapped the upload. If the address differs too, it is sending a mirror instead.
 	if u := uploadOf(r); u != nil && (r.Body == u || r.URL.Host == u.address) {
 		b.upload = u
+		u.latest.Store(x)
 	}
 	if expects100(r) {
 		b.invitation, x.trace.Got100Continue = asked, b.gotInvitation
@@ -81,7 +83,7 @@ func (b *requestBody) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// wroteRequest is a hook of the trace. The last read does not show that the backend has taken the last piece.
+// wroteRequest is a hook of the trace. Unlike the last read, it shows that all but a chunk's terminator has been taken.
 func (b *requestBody) wroteRequest(info httptrace.WroteRequestInfo) {
 	b.x.move(func() {
 		if info.Err == nil && b.x.state.request == writing {
@@ -107,7 +109,7 @@ func (b *requestBody) rewind() (io.ReadCloser, error) {
 		return nil, errNotRepeatable
 	}
 	b.source, b.custody, b.replay = io.MultiReader(bytes.NewReader(b.replay.kept), b.source), withTransport, replay{}
-	x.state.request, x.state.isBackendGone = waiting, false
+	x.state.request, x.state.isSendingOver = waiting, false
 	return b, nil
 }
 
@@ -123,12 +125,13 @@ func (b *requestBody) noteAnswer(status int) {
 	b.releaseIfDue()
 }
 
+// Close takes the body back from the transport, unless it is released already. Only releaseIfDue closes the source.
 func (b *requestBody) Close() error {
 	x := b.x
-	x.move(func() { b.custody, x.state.isBackendGone = max(b.custody, givenBack), true })
+	x.move(func() { b.custody, x.state.isSendingOver = max(b.custody, givenBack), true })
 	// A read that is just ending can still be repeated, so it gets a moment before it is interrupted.
 	x.update(func() {
-		x.await(func() bool { return x.state.request != reading || x.state.response != waiting }, maxBackendPause)
+		x.await(func() bool { return x.state.request != reading || x.state.response != waiting }, maxWaitForLastRead)
 	})
 	b.releaseIfDue()
 	return nil
@@ -150,15 +153,15 @@ func (b *requestBody) releaseIfDue() {
 	}
 }
 
-// end is called when the exchange is over. If the caller has rejected an early answer, its wrapper may keep Close from
-// the upload. Without a declared length, a fallback would then take the rest for the whole.
+// end frees an untouched upload for the next attempt. It closes a half-read one of unknown length directly, because a
+// wrapper may hide Close, and a fallback after a rejected early answer would then take the rest for the whole.
 func (b *requestBody) end() {
 	b.Close()
 	if u := b.upload; u != nil {
 		if u.length < 0 && b.x.response.isEarly && u.is(flowing) {
 			u.Close()
 		}
-		u.shift(unread, returned)
+		u.shift(from{betweenAttempts}, unread)
 	}
 	b.cancel(nil)
 }

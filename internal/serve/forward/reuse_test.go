@@ -157,7 +157,7 @@ func TestASmallPostIsRepeatedOnlyIfAGoAwaySaysThatItHasNotRun(t *testing.T) {
 			var arrivals counter
 			var dials atomic.Int32
 			sound := serveFunc(t, countingEcho(&arrivals))
-			proxy, _ := proxyTo(serveConns(t, func(conn net.Conn) {
+			proxy, transport := proxyTo(serveConns(t, func(conn net.Conn) {
 				if dials.Add(1) == 1 {
 					goingAway(conn, c.lastStream)
 					return
@@ -165,12 +165,19 @@ func TestASmallPostIsRepeatedOnlyIfAGoAwaySaysThatItHasNotRun(t *testing.T) {
 				sound.conns <- conn
 				<-t.Context().Done()
 			}), 2)
+			dial := transport.DialContext
+			transport.DialContext = func(ctx context.Context, network, address string) (net.Conn, error) {
+				time.Sleep(time.Duration(dials.Load()) * 2 * time.Second) // so that the clock ticks between the two connections
+				return dial(ctx, network, address)
+			}
 			order := strings.Repeat("abcdefg", 10_000)[:c.size]
 			body, client := io.Pipe()
 			go func() {
 				io.WriteString(client, order[:10])
 				time.Sleep(c.pause)
-				io.WriteString(client, order[10:])
+				io.WriteString(client, order[10:20])
+				time.Sleep(20 * c.pause)
+				io.WriteString(client, order[20:])
 				client.Close()
 			}()
 			got := outcome(proxy, httptest.NewRequest("POST", "/", body))

@@ -51,7 +51,7 @@ func TestTheLimitOfAState(t *testing.T) {
 		"the same, with a length":      {state{request: reading, response: reading, isHTTP1: true, requestHasLength: true}, forSender, ErrSlowUpload},
 		"an HTTP/2 upload":             {state{request: reading, requestHasLength: true}, forReceiver, ErrSlowUpload},
 		"a stream of gRPC":             {state{request: reading}, none, nil},
-		"a hang-up during a read":      {state{request: reading, isBackendGone: true}, maxSilence, errHungUp},
+		"a hang-up during a read":      {state{request: reading, isSendingOver: true}, maxSilence, errHungUp},
 		"a write to the backend":       {state{request: writing}, forReceiver, errFullBackend},
 		"an answer without invitation": {state{response: reading, responseHasLength: true}, forReceiver, errFullBackend},
 		"a download":                   {state{request: done, response: reading, responseHasLength: true}, forSender, errSilentBackend},

@@ -9,6 +9,7 @@ import (
 	"net/http/httputil"
 	"reflect"
 	"slices"
+	"sync/atomic"
 	"time"
 )
 
@@ -16,12 +17,12 @@ import (
 type stage int8
 
 const (
-	unread   stage = iota // another backend can still get all of it
-	flowing               // the transport is sending it
-	complete              // the transport has got all of it
-	stopped               // the transport gets no more, and the rest may be discarded
-	ended                 // the body has been closed before its end
-	returned              // the attempt is over, and the next may try to read it
+	unread          stage = iota // another backend can still get all of it
+	flowing                      // the transport is sending it
+	complete                     // the transport has got all of it
+	stopped                      // the transport gets no more, and the rest may be discarded
+	closed                       // the body has been closed before its end
+	betweenAttempts              // the attempt is over, and the next may try to read it
 )
 
 // An upload is what the transport reads in place of the client's body.
@@ -36,25 +37,27 @@ type upload struct {
 	address string        // of the backend
 	loan    *Loan
 	began   time.Time
+	latest  atomic.Pointer[exchange] // the last one that has sent it, or nil
 
 	monitor
-	stage          stage
-	isReading      bool  // a read of source is pending, and a middleware's reader allows no second one beside it
-	total, earlier int64 // the bytes that have been read, and those of them that were read before this attempt
-	failure        error // of the transport's read, if that is the client's fault
-	hasOpenAnswer  bool  // an early answer is being passed on, which will end the upload when it is closed
+	stage                stage
+	isReading            bool  // a read of source is pending, and a middleware's reader allows no second one beside it
+	total, beforeAttempt int64 // the bytes that have been read, and those of them that were read before this attempt
+	failure              error // of the transport's read, if that is the client's fault
+	hasOpenAnswer        bool  // an early answer is being passed on, which will end the upload when it is closed
 }
 
 type uploadKey struct{}
 
 // WrapUpload puts an upload into pr.Out. It goes into the context too, because the caller may wrap the body again.
+// A seekable body of an HTTP/1 request gets no upload, since the caller's transport may need Seek.
 func WrapUpload(pr *httputil.ProxyRequest) {
 	out := pr.Out
 	if !hasBody(out) {
 		return
 	}
 	u := &upload{in: pr.In, source: out.Body, length: out.ContentLength, address: out.URL.Host, loan: loanFor(out), began: time.Now()}
-	stored, isStored := out.Body.(io.ReadSeeker) // by the caller, whose transport may need Seek
+	stored, isStored := out.Body.(io.ReadSeeker)
 	switch {
 	case !isStored || !u.isHTTP1():
 		*out = *out.WithContext(context.WithValue(out.Context(), uploadKey{}, u))
@@ -85,21 +88,23 @@ func uploadOf(r *http.Request) (u *upload) {
 	return u
 }
 
-func hasBody(r *http.Request) bool { return r.Body != nil && r.Body != http.NoBody }
-func isComparable(v any) bool      { return reflect.ValueOf(v).Comparable() }
-func (u *upload) isHTTP1() bool    { return u.in.ProtoMajor < 2 }
-func (u *upload) is(s stage) bool  { return u.holds(func() bool { return u.stage == s }) }
-func (u *upload) isBlocked() bool  { return u.holds(func() bool { return u.isReading }) }
-func (u *upload) hasBytes() bool   { return u.holds(func() bool { return u.total > 0 }) }
+func hasBody(r *http.Request) bool     { return r.Body != nil && r.Body != http.NoBody }
+func isComparable(v any) bool          { return reflect.ValueOf(v).Comparable() }
+func (u *upload) isHTTP1() bool        { return u.in.ProtoMajor < 2 }
+func (u *upload) is(s stage) bool      { return u.holds(func() bool { return u.stage == s }) }
+func (u *upload) hasPendingRead() bool { return u.holds(func() bool { return u.isReading }) }
+func (u *upload) hasBytes() bool       { return u.holds(func() bool { return u.total > 0 }) }
 
 // hasSubstitute reports whether the transport reads a body of the caller's, which need not come from the client at all.
 func (u *upload) hasSubstitute() bool {
 	return reflect.TypeOf(u.source) != reflect.TypeOf(u.in.Body) || isComparable(u.source) && u.source != u.in.Body
 }
 
+type from []stage
+
 // enter goes to the next stage if the upload is in one of the given ones. The caller has the lock.
-func (u *upload) enter(next stage, from ...stage) {
-	if !slices.Contains(from, u.stage) {
+func (u *upload) enter(these from, next stage) {
+	if !slices.Contains(these, u.stage) {
 		return
 	}
 	if next == flowing {
@@ -111,21 +116,29 @@ func (u *upload) enter(next stage, from ...stage) {
 }
 
 // shift is enter for a caller without the lock. It returns the stage that the upload was in.
-func (u *upload) shift(next stage, from ...stage) (was stage) {
+func (u *upload) shift(these from, next stage) (was stage) {
 	u.update(func() {
 		was = u.stage
-		u.enter(next, from...)
+		u.enter(these, next)
 	})
 	return was
 }
 
-// claim notes that no other backend will get the upload, although nothing may have been read yet.
-func (u *upload) claim() (was stage) { return u.shift(flowing, unread, returned) }
+// touch restarts the clock of the exchange, which does not see the bytes that are discarded or were held.
+func (u *upload) touch() {
+	if x := u.latest.Load(); x != nil {
+		x.move(func() {})
+	}
+}
 
-// Read goes on reading after the end, because a caller may have stored the body and rewound it.
+// claim notes that no other backend will get the upload, although nothing may have been read yet.
+func (u *upload) claim() (was stage) { return u.shift(from{unread, betweenAttempts}, flowing) }
+
+// Read claims the upload, and fails if that is stopped or has a pending read. It also reads a complete one, because
+// a caller may have stored the body and rewound it.
 func (u *upload) Read(p []byte) (int, error) {
-	wasReturned := u.claim() == returned
-	if wasReturned && !u.isHTTP1() {
+	wasGivenBack := u.claim() == betweenAttempts
+	if wasGivenBack && !u.isHTTP1() {
 		u.in.Body.Close() // a transport for HTTP/2 can call Close just before its first read, and then waits for that read
 	}
 	mayRead := false
@@ -140,10 +153,10 @@ func (u *upload) Read(p []byte) (int, error) {
 	u.update(func() {
 		u.isReading, u.total = false, u.total+int64(n)
 		err = u.interpret(err)
-		if err == io.EOF || u.total-u.earlier == u.length { // a middleware's reader may keep the EOF for the next read
-			u.enter(complete, flowing)
+		if err == io.EOF || u.total-u.beforeAttempt == u.length { // a middleware's reader may keep the EOF for the next read
+			u.enter(from{flowing}, complete)
 		} else {
-			u.enter(flowing, complete)
+			u.enter(from{complete}, flowing)
 		}
 	})
 	// If a response begins before its client has been told to continue, the server closes the body. The transport
@@ -156,15 +169,15 @@ func (u *upload) Read(p []byte) (int, error) {
 
 // interpret returns what the transport gets for the error of a read. The caller has the lock.
 func (u *upload) interpret(err error) error {
-	isEmpty := u.total == u.earlier // in this attempt
+	isEmpty := u.total == u.beforeAttempt // in this attempt
 	switch {
-	case err == io.EOF && isEmpty && (u.earlier > 0 || isSpent(u.source)):
+	case err == io.EOF && isEmpty && (u.beforeAttempt > 0 || isSpent(u.source)):
 		return errSpent
 	case u.stage == complete && !isEmpty && errors.Is(err, http.ErrBodyReadAfterClose):
 		// The transport reads once more after the last byte. If the response has begun by then, the server has
 		// closed the body, and that failure would cut the response off. See https://go.dev/issue/40747.
 		return io.EOF
-	case err == nil, err == io.EOF, u.stage == ended, u.hasSubstitute(): // so the client has not caused a failure
+	case err == nil, err == io.EOF, u.stage == closed, u.hasSubstitute(): // so the client has not caused a failure
 		return err
 	}
 	u.failure = clientsFault(u.in.Context(), err)

@@ -27,7 +27,7 @@ type reason struct {
 
 var (
 	// ModifyResponse has a whole page, and lets the upload finish so that the client can keep its connection.
-	pageIsHeld = reason{maxBytes: math.MaxInt64, patience: maxDiscard, keepsBody: true}
+	pageIsHeld = reason{maxBytes: math.MaxInt64, patience: maxDiscard}
 	// An early answer has been sent, and the server is about to close the connection abruptly.
 	answerIsSent = reason{maxBytes: math.MaxInt64, patience: maxSilence}
 	// The attempt is over in any other way. The server would discard as much, but wait for it without a limit.
@@ -39,15 +39,15 @@ var (
 // end stops an upload and gets rid of its rest. It reports whether the client has sent all of it. An upload that no
 // backend has claimed is left alone, so that another can still get it. end may be called more than once.
 func (u *upload) end(why reason) (isWhole bool) {
-	was := u.shift(stopped, flowing)
-	if was == unread || was == returned || was == ended {
+	was := u.shift(from{flowing}, stopped)
+	if was == unread || was == betweenAttempts || was == closed {
 		return false
 	}
 	isWhole = was == complete || u.isHTTP1() && u.discard(why)
 	if why.keepsBody {
 		return isWhole
 	}
-	u.shift(ended, stopped)
+	u.shift(from{stopped}, closed)
 	u.noteSpent()
 	switch {
 	case !u.isHTTP1():
@@ -67,6 +67,7 @@ func (u *upload) discard(why reason) bool {
 	var lastErr error
 	readPiece := func() {
 		n, err := u.source.Read(buffer)
+		u.touch()
 		u.loan.hasCutOff.CompareAndSwap(false, IsTimeout(err)) // the server's ReadTimeout acts like a cut
 		u.update(func() { u.isReading, u.total, lastErr = false, u.total+int64(n), err })
 	}
@@ -99,7 +100,7 @@ func (u *upload) timeToDiscard() time.Duration {
 // closeHTTP1 limits the server's Close, which waits for a pending read, and then reads up to 256 KB by itself.
 // A substitute decides for itself whether to pass the call on to the client's body.
 func (u *upload) closeHTTP1() {
-	if u.isBlocked() {
+	if u.hasPendingRead() {
 		u.loan.cutReads()
 	}
 	defer time.AfterFunc(maxDiscard, u.loan.cutReads).Stop()
@@ -120,15 +121,15 @@ func (u *upload) Close() error {
 	if u.hasSubstitute() { // which another attempt may need until the request ends
 		context.AfterFunc(u.in.Context(), func() { u.source.Close() })
 	}
-	wasUnread := u.shift(returned, unread) == unread
+	wasUnread := u.shift(from{unread}, betweenAttempts) == unread
 	if wasUnread || u.holds(func() bool { return u.hasOpenAnswer }) {
 		return nil
 	}
 	u.end(attemptIsOver)
 	u.update(func() {
 		if !u.isReading {
-			u.earlier = u.total
-			u.enter(returned, ended)
+			u.beforeAttempt = u.total
+			u.enter(from{closed}, betweenAttempts)
 		}
 	})
 	return nil

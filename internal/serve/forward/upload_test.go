@@ -346,3 +346,16 @@ func TestAClientIsInvitedIfAnHTTP2BackendBeginsItsAnswerWithoutA100(t *testing.T
 		assert.Equal(t, "200 ", readAnswer(conn))
 	})
 }
+
+func TestAClientThatKeepsReadingAHeldPageGetsAllOfIt(t *testing.T) {
+	simulate(t, "", func(t *testing.T) {
+		proxy, _ := proxyTo(answering(t, "HTTP/1.1 401 No\r\nContent-Length: 900000\r\n\r\n"+strings.Repeat("x", 900_000)), 1)
+		front, nextRecord := observe(t, new(http.Server), proxy)
+		res, err := front.post(1, dripping(t, 2, time.Second), 80_000)
+		for ; err == nil; time.Sleep(time.Minute) {
+			_, err = io.CopyN(io.Discard, res.Body, 32<<10)
+		}
+		assert.Equal(t, io.EOF, err)
+		assert.NoError(t, nextRecord().Err)
+	})
+}

@@ -17,8 +17,8 @@ import (
 	"time"
 )
 
-// SecureConnection keeps pr.Out from leaving its connection to the backend in a state that the next client must not find.
-func SecureConnection(pr *httputil.ProxyRequest) {
+// IsolateConnection keeps pr.Out from leaving its connection to the backend in a state that the next client must not find.
+func IsolateConnection(pr *httputil.ProxyRequest) {
 	out, login := pr.Out, LoginOf(pr.Out.Header)
 	if pr.In.Close && login == BeginsLogin {
 		*out = *out.WithContext(context.WithValue(out.Context(), closingKey{}, true))
@@ -63,12 +63,12 @@ const (
 func LoginOf(header http.Header) Login {
 	login := NoLogin
 	for _, credentials := range header["Authorization"] {
-		login = max(login, loginOf(credentials))
+		login = max(login, classifyCredentials(credentials))
 	}
 	return login
 }
 
-func loginOf(credentials string) Login {
+func classifyCredentials(credentials string) Login {
 	scheme, token := credentials, ""
 	if end := strings.IndexAny(credentials, " \t"); end >= 0 {
 		scheme, token = credentials[:end], strings.TrimSpace(credentials[end:])
@@ -111,13 +111,9 @@ type reservation struct {
 // The last message then comes on another, and can find the backend's connection only if that is not reserved.
 type closingKey struct{}
 
-// Send is the RoundTrip of a proxy's request. It chooses the transport for a login, and leaves the rest to send.
-func (s Sender) Send(r *http.Request) (*http.Response, error) {
-	login := LoginOf(r.Header)
-	if login == NoLogin {
-		return s.send(r)
-	}
-	if login == MayLogIn && !r.Close { // the caller has added the credentials after SecureConnection
+// sendLogin chooses the transport for a request with such credentials.
+func (s Sender) sendLogin(r *http.Request, login Login) (*http.Response, error) {
+	if login == MayLogIn && !r.Close { // the caller has added the credentials after IsolateConnection
 		r = r.WithContext(r.Context())
 		r.Close = true
 	}
