@@ -47,7 +47,7 @@ var wholeProxies = []struct {
 	}},
 	{"standard-tuned", func(target *url.URL) http.Handler {
 		proxy := httputil.NewSingleHostReverseProxy(target)
-		proxy.Transport, proxy.BufferPool = rewritehttp.NewProxyTransport().Transport, rewritehttp.NewProxy(target).BufferPool
+		proxy.Transport, proxy.BufferPool = rewritehttp.NewProxyTransport(), rewritehttp.NewProxy(target).BufferPool
 		return http.StripPrefix("/app", proxy)
 	}},
 	{"standard-forwarding", func(target *url.URL) http.Handler {
@@ -56,7 +56,7 @@ var wholeProxies = []struct {
 			pr.SetXForwarded()
 		}
 		return http.StripPrefix("/app", &httputil.ReverseProxy{
-			Rewrite: prepare, Transport: rewritehttp.NewProxyTransport().Transport, BufferPool: rewritehttp.NewProxy(target).BufferPool,
+			Rewrite: prepare, Transport: rewritehttp.NewProxyTransport(), BufferPool: rewritehttp.NewProxy(target).BufferPool,
 		})
 	}},
 }
