@@ -12,13 +12,13 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"sync/atomic"
 
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritehttp"
 	"github.com/readdress/readdress/rewrite/rewriteyaml"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/split"
+	"github.com/readdress/readdress/split/splithttp"
 )
 
 // Reading the file, and compiling its routes.
@@ -32,20 +32,14 @@ type service struct {
 	Backends      []backend
 
 	program *rewrite.Program
-	picker  *split.Picker // the latest one; requests use that of the pool
-	pool    atomic.Pointer[pool]
+	picker  *split.Picker
+	pool    *splithttp.Pool // which has the state of the servers, and outlives a reload
+	handler http.Handler    // the pool with the backends of this file
 }
 
 func (s *service) rules() *rewrite.Program { return s.program }
 
 func (s *service) pattern() route.Pattern { return s.Pattern }
-
-// A pool serves the requests of a route with the servers that were healthy when it was made.
-type pool struct {
-	http.Handler
-	weights  []split.Backend
-	versions [][]*httputil.ReverseProxy
-}
 
 // A backend is one version of a service. Without Servers, its Name is its only server.
 type backend struct {
@@ -128,7 +122,7 @@ func load(name string, down downServers) error {
 	for _, duplicate := range t.Conflicts() {
 		log.Printf("%s: %v", name, duplicate)
 	}
-	inheritPickers(t, table.Load())
+	setPools(t, table.Load())
 	checkHealth(t, down)
 	table.Store(t)
 	return nil
@@ -139,22 +133,29 @@ func decode(text []byte) (services []service, err error) {
 	return services, err
 }
 
-// inheritPickers gives each route the picker of the old one with the same pattern and conditions. If every
-// reload restarted its cycle, a small canary might never have its turn. The pickers still have the old
-// backends, so checkHealth has to continue them before the routes are used.
-func inheritPickers(routes, old *route.Table[*service]) {
+// setPools lets each route continue the pool and the picker of the old one with the same pattern and conditions.
+// Otherwise a reload would give a frozen server its share back, and a small canary might never have its turn.
+func setPools(routes, old *route.Table[*service]) {
 	type identity struct {
 		pattern route.Pattern
 		when    string
 	}
-	pickers := make(map[identity]*split.Picker)
+	earlier := make(map[identity]*service)
 	for pattern, s := range old.All() {
-		pickers[identity{pattern, s.When.Key()}] = s.picker
+		earlier[identity{pattern, s.When.Key()}] = s
 	}
 	for pattern, s := range routes.All() {
-		if picker, ok := pickers[identity{pattern, s.When.Key()}]; ok {
-			s.picker = picker
+		if key := (identity{pattern, s.When.Key()}); earlier[key] != nil {
+			s.pool, s.picker = earlier[key].pool, earlier[key].picker
+			delete(earlier, key) // so that a duplicate of the route gets its own
 		}
+		var versions []map[string]*httputil.ReverseProxy
+		for _, b := range s.Backends {
+			versions = append(versions, b.proxies)
+		}
+		hasAddress := func(i int) bool { return len(versions[i]) > 0 }
+		s.picker, _ = s.picker.With(split.Renormalize(s.weights(), hasAddress)) // compile has checked the weights
+		s.handler = s.pool.Set(s.picker, s.User.idOf, versions...)
 	}
 }
 
@@ -172,7 +173,7 @@ func (s *service) compile(warn func(any)) error {
 	for _, warning := range program.Lint() {
 		warn(warning)
 	}
-	s.program, s.picker = program, picker
+	s.program, s.picker, s.pool = program, picker, new(splithttp.Pool)
 	for i := range s.Backends {
 		b := &s.Backends[i]
 		err := b.compile()

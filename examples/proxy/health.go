@@ -6,7 +6,6 @@ import (
 	"log"
 	"maps"
 	"net/http"
-	"net/http/httputil"
 	"net/url"
 	"slices"
 	"strings"
@@ -14,8 +13,6 @@ import (
 	"time"
 
 	"github.com/readdress/readdress/route"
-	"github.com/readdress/readdress/split"
-	"github.com/readdress/readdress/split/splithttp"
 )
 
 // Leaving out the servers that fail their health check.
@@ -25,61 +22,47 @@ const (
 	healthRedirects = 10
 )
 
-// checkHealth gives a route a new pool if the health of its servers has changed. It asks each server once, and all of them at once, so that frozen
-// ones cost only one timeout.
+// checkHealth takes servers out of their pools, and puts them back. It asks each server once, and all of them at
+// once, so that frozen ones cost only one timeout.
 func checkHealth(routes *route.Table[*service], down downServers) {
 	var asking sync.WaitGroup
 	healthy := make(map[string]*bool)
 	for _, s := range routes.All() {
-		for _, b := range s.Backends {
-			for _, server := range b.servers() {
-				if healthy[server] == nil {
-					answer := new(bool)
-					healthy[server] = answer
-					asking.Go(func() { *answer = isHealthy(targetOf(server)) })
-				}
+		for _, server := range s.pool.Servers() {
+			if healthy[server.Name] == nil {
+				answer := new(bool)
+				healthy[server.Name] = answer
+				asking.Go(func() { *answer = isHealthy(targetOf(server.Name)) })
 			}
 		}
 	}
 	asking.Wait()
 	down.update(healthy)
 	for _, s := range routes.All() {
-		s.replacePool(down)
+		s.leaveOut(down)
 	}
 }
 
-// replacePool leaves out the servers that are down. A backend keeps its share as long as one of its servers is
-// healthy. If no backend of the route has one, all servers keep getting requests.
-func (s *service) replacePool(down downServers) {
-	versions := make([][]*httputil.ReverseProxy, len(s.Backends))
-	isUp := make([]bool, len(s.Backends))
-	for i, b := range s.Backends {
-		isUp[i] = slices.ContainsFunc(b.servers(), func(server string) bool { return !down[server] })
-		for _, server := range b.servers() {
-			if b.proxies[server] != nil && (!down[server] || !isUp[i]) {
-				versions[i] = append(versions[i], b.proxies[server])
-			}
-		}
+// leaveOut takes out the servers that are down, unless that would leave the route none that may get requests.
+func (s *service) leaveOut(down downServers) {
+	hasHealthy := slices.ContainsFunc(s.Backends, func(b backend) bool {
+		return b.Weight > 0 && !b.Invalid && slices.ContainsFunc(b.servers(), func(name string) bool { return b.proxies[name] != nil && !down[name] })
+	})
+	for _, server := range s.pool.Servers() {
+		s.pool.SetOut(server.Name, down[server.Name] && hasHealthy)
 	}
-	weights := split.Renormalize(s.weights(), func(i int) bool { return isUp[i] })
-	old := s.pool.Load()
-	if old != nil && slices.Equal(weights, old.weights) && slices.EqualFunc(versions, old.versions, slices.Equal) {
-		return // it remembers which servers it has paused
-	}
-	s.picker, _ = s.picker.With(weights) // compile has checked the weights
-	s.pool.Store(&pool{splithttp.Handler(s.picker, s.User.idOf, versions...), weights, versions})
 }
 
 // downServers says for the name of each server whether it has failed its last check.
 type downServers map[string]bool
 
-// update logs each change once. It leaves out a name that is no address, since that may hold a password.
+// update logs each change once.
 func (down downServers) update(healthy map[string]*bool) {
 	for name, isUp := range healthy {
 		switch {
 		case *isUp && down[name]:
 			log.Printf("server %q is healthy again", name)
-		case !*isUp && !down[name] && isAddress(name):
+		case !*isUp && !down[name]:
 			log.Printf("server %q has failed its health check, so each route that has a healthy server leaves it out", name)
 		}
 		down[name] = !*isUp
@@ -95,9 +78,6 @@ var healthTimeout = time.Second // for a check with all its redirects
 
 // isHealthy follows redirects within the server, as to /healthz/. Any other, as to https, is its answer.
 func isHealthy(target *url.URL) bool {
-	if target == nil {
-		return false
-	}
 	ctx, cancel := context.WithTimeout(context.Background(), healthTimeout)
 	defer cancel()
 	page := target.JoinPath("healthz")

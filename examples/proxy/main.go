@@ -50,7 +50,7 @@ func serve(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, http.StatusText(status), status)
 		return
 	}
-	s.pool.Load().ServeHTTP(w, rewritten)
+	s.handler.ServeHTTP(w, rewritten)
 }
 
 // mergingChangesRoute reports whether r would not get the route found if its slashes were merged. Many

@@ -6,11 +6,13 @@ import (
 	"bufio"
 	"fmt"
 	"io"
+	"maps"
 	"net/http"
 	"net/http/httptest"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"syscall"
@@ -304,7 +306,7 @@ func TestAllBackendsAreAskedOnceAndAtOnce(t *testing.T) {
 	const count = 5
 	var asked atomic.Int32
 	everyoneAsked := make(chan struct{})
-	backends := []backend{{Weight: 1}} // it is down, so that the healthy ones are told apart
+	var backends []backend
 	for range count {
 		server := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
 			assert.True(t, r.Close, "a check must not occupy a connection")
@@ -329,11 +331,11 @@ func TestAllBackendsAreAskedOnceAndAtOnce(t *testing.T) {
 	require.NoError(t, err)
 	bePatient(t)
 
-	checkHealth(both, downServers{})
+	setPools(both, nil)
+	down := downServers{}
+	checkHealth(both, down)
 	assert.EqualValues(t, count, asked.Load())
-	for _, r := range routes {
-		assert.EqualValues(t, count, r.Value.picker.Cycle())
-	}
+	assert.Equal(t, slices.Repeat([]bool{false}, count), slices.Collect(maps.Values(down)))
 }
 
 func TestTimeoutLimitsTheWaitForAResponse(t *testing.T) {

@@ -199,3 +199,32 @@ func TestAServerThatFailsItsCheckIsLeftOutOfItsBackend(t *testing.T) {
 		assert.Equal(t, "healthy", w.Body.String())
 	}
 }
+
+func TestAReloadKeepsAServerOutThatPassesItsCheckButHangsUp(t *testing.T) {
+	bePatient(t)
+	_, addresses := namedServers(t, "healthy")
+	var crashes atomic.Int32
+	crashing := listen(t, func(_ http.ResponseWriter, r *http.Request) {
+		if r.URL.Path != "/healthz" {
+			crashes.Add(1)
+			panic(http.ErrAbortHandler)
+		}
+	})
+	for range 30 {
+		loadRoutes(t, fmt.Sprintf("- backends: [{weight: 1, servers: [%s, %s]}]", crashing, addresses[0]))
+		for range 2 {
+			serve(httptest.NewRecorder(), httptest.NewRequest("POST", "/", strings.NewReader("order")))
+		}
+	}
+	assert.Less(t, crashes.Load(), int32(10), "its share is 30, and it gets 2 in the first second")
+}
+
+func TestARouteWithoutAHealthyServerKeepsAskingThemAll(t *testing.T) {
+	bePatient(t)
+	_, addresses := namedServers(t, "drained")
+	sick := listen(t, func(w http.ResponseWriter, _ *http.Request) { http.Error(w, "sick", http.StatusServiceUnavailable) })
+	loadRoutes(t, fmt.Sprintf("- backends: [{name: %s, weight: 1}, {name: %s, weight: 0}]", sick, addresses[0]))
+	w := httptest.NewRecorder()
+	serve(w, httptest.NewRequest("GET", "/", nil))
+	assert.Equal(t, "sick\n", w.Body.String())
+}

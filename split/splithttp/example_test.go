@@ -44,3 +44,36 @@ func ExampleHandler() {
 	// Output:
 	// map[canary:10 stable:90]
 }
+
+// A server is drained before it is stopped. It stays out although a reload makes new proxies.
+func ExamplePool() {
+	var servers []*httptest.Server
+	for _, name := range []string{"a", "b"} {
+		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { io.WriteString(w, name) }))
+		defer server.Close()
+		servers = append(servers, server)
+	}
+	var pool splithttp.Pool
+	load := func() {
+		pool.Set(nil, nil, map[string]*httputil.ReverseProxy{
+			"a": rewritehttp.NewProxy(&url.URL{Scheme: "http", Host: servers[0].Listener.Addr().String()}),
+			"b": rewritehttp.NewProxy(&url.URL{Scheme: "http", Host: servers[1].Listener.Addr().String()}),
+		})
+	}
+	load()
+	pool.SetOut("a", true)
+	load()
+
+	w := httptest.NewRecorder()
+	for range 3 {
+		pool.ServeHTTP(w, httptest.NewRequest("GET", "/", nil))
+	}
+	fmt.Println(w.Body)
+	for _, s := range pool.Servers() {
+		fmt.Println(s.Name, "is out:", s.IsOut, "active:", s.Active)
+	}
+	// Output:
+	// bbb
+	// a is out: true active: 0
+	// b is out: false active: 0
+}

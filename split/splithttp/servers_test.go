@@ -116,7 +116,7 @@ func TestTheFirstServerIsRandom(t *testing.T) {
 	assert.Len(t, first, 2)
 }
 
-func TestOneRequestTriesAServerAfterItsPause(t *testing.T) {
+func TestOneRequestTriesAnUnreachableServerAfterEachWait(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var logged strings.Builder
 		dead := &fakeServer{name: "dead", isDown: true}
@@ -130,17 +130,17 @@ func TestOneRequestTriesAServerAfterItsPause(t *testing.T) {
 
 		dead.dialTime = 10 * time.Second
 		var all sync.WaitGroup
-		for range 90 { // for nine seconds, during which one dial hangs
+		for range 90 { // for nine seconds, during which the dials hang
 			time.Sleep(100 * time.Millisecond)
 			all.Go(func() { assert.Equal(t, map[string]int{"up": 1}, count(h, 1)) })
 		}
 		all.Wait()
-		assert.EqualValues(t, 2, dead.dials.Load())
+		assert.EqualValues(t, 4, dead.dials.Load(), "after waits of 1, 2 and 4 seconds")
 		assert.Equal(t, "splithttp: server 0 of version \"0\" at dead is paused: connection refused\n", logged.String())
 		logged.Reset()
 
 		dead.isDown, dead.dialTime = false, 0
-		time.Sleep(time.Second)
+		time.Sleep(8 * time.Second)
 		assert.Equal(t, map[string]int{"dead": 5, "up": 5}, count(h, 10))
 		assert.Equal(t, "splithttp: server 0 of version \"0\" at dead is back\n", logged.String())
 	})
@@ -215,9 +215,9 @@ func TestPromisesHoldForAnyFailures(t *testing.T) {
 						s.answerTime = frozen
 					}
 				}
-				arePausesOver := random.IntN(2) == 0
-				if arePausesOver {
-					time.Sleep(time.Second)
+				areWaitsOver := random.IntN(2) == 0
+				if areWaitsOver {
+					time.Sleep(10 * time.Second)
 				}
 				user, method := fmt.Sprint("user", random.IntN(50)), []string{"GET", "POST"}[random.IntN(2)]
 				got := outcome(h, request(method, "/?"+user, ""))
@@ -234,7 +234,7 @@ func TestPromisesHoldForAnyFailures(t *testing.T) {
 				isUp := func(s *fakeServer) bool { return !s.isDown }
 				require.Equal(t, slices.ContainsFunc(all, isUp), got != "502", "any server that is up answers")
 				want, err := picker.PickExcept(split.Hash(user), func(v int) bool { return !slices.ContainsFunc(fakes[v], isUp) })
-				if err == nil && arePausesOver {
+				if err == nil && areWaitsOver {
 					require.Equal(t, backends[want].Name, got, "the version changes only if it has no server")
 				}
 			}

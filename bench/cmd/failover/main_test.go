@@ -28,10 +28,12 @@ func TestLiveOnlyRequestsInFlightFail(t *testing.T) {
 		t.Errorf("too many requests have failed, or users have moved (%v):\n%s", err, &report)
 	}
 
-	var stalled int
-	_, row, _ = strings.CutLast(report.String(), "| examples/proxy |")
-	_, err = fmt.Sscanf(row, " %d | %d |", &requests, &stalled)
-	if err != nil || stalled == 0 || stalled >= requests/5 {
-		t.Errorf("the frozen server has got nothing, or its whole share (%v):\n%s", err, &report)
+	for _, reloads := range []string{"no", "yes"} {
+		var stalled int
+		_, row, _ = strings.Cut(report.String(), "| examples/proxy | "+reloads+" |")
+		_, err = fmt.Sscanf(row, " %d | %d |", &requests, &stalled)
+		if err != nil || requests != 150 || stalled == 0 || stalled >= requests/5 {
+			t.Errorf("requests are missing, or the frozen server has got nothing or its whole share (%v):\n%s", err, &report)
+		}
 	}
 }

@@ -26,7 +26,6 @@ type proxy struct {
 
 const nginxHead = `
 daemon off;
-master_process off;
 pid nginx.pid;
 events {}
 http {
@@ -75,6 +74,7 @@ type testbed struct {
 	servers []string
 	front   string
 	first   *exec.Cmd // the process of the first server
+	proxy   *exec.Cmd
 }
 
 // with starts a testbed with one of the configurations of p, and ends it when use returns.
@@ -102,7 +102,7 @@ func (p proxy) with(ctx context.Context, folder, config string, servers int, use
 			return err
 		}
 		defer kill(cmd)
-		bed.first = cmp.Or(bed.first, cmd)
+		bed.first, bed.proxy = cmp.Or(bed.first, cmd), cmd // the proxy is started last
 	}
 	use(bed)
 	return nil
@@ -123,7 +123,10 @@ func freeAddresses(n int) (addresses []string, err error) {
 // start runs a command until it listens on address.
 func start(ctx context.Context, address string, command []string) (*exec.Cmd, error) {
 	cmd := exec.CommandContext(ctx, command[0], command[1:]...)
-	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
+	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGKILL}
+	if command[0] == "nginx" {
+		cmd.SysProcAttr.Pdeathsig = syscall.SIGTERM // so that it ends its workers too
+	}
 	err := cmd.Start()
 	if err != nil {
 		return nil, err
@@ -138,8 +141,10 @@ func start(ctx context.Context, address string, command []string) (*exec.Cmd, er
 	return nil, fmt.Errorf("%q does not listen on %s", command, address)
 }
 
-// kill returns when the process has ended.
+// kill ends a process and its workers, unless that has been done, and returns when the process has ended.
 func kill(cmd *exec.Cmd) {
-	cmd.Process.Kill()
-	cmd.Wait()
+	if cmd.ProcessState == nil {
+		syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL)
+		cmd.Wait()
+	}
 }

@@ -1,6 +1,6 @@
 package splithttp_test
 
-// Servers that accept requests and do not answer, with a simulated clock.
+// Servers that are slow, fail or do not answer, with a simulated clock.
 
 import (
 	"context"
@@ -15,6 +15,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/split"
 	"github.com/readdress/readdress/split/splithttp"
@@ -37,18 +38,18 @@ func sendSteadily(t *testing.T, h http.Handler, length, patience time.Duration) 
 }
 
 func TestAFrozenServerGetsSingleRequestsAtWaitsThatDouble(t *testing.T) {
-	for _, patience := range []time.Duration{time.Hour, 300 * time.Millisecond} {
+	for patience, cause := range map[time.Duration]string{time.Hour: "it has answered nothing for a minute", 300 * time.Millisecond: "context deadline exceeded"} {
 		synctest.Test(t, func(t *testing.T) {
 			arrivals := make(chan time.Time, 1000)
-			stuck := &fakeServer{name: "stuck", answerTime: func(r *http.Request) time.Duration {
+			stuck := &fakeServer{name: "stuck", answerTime: func(*http.Request) time.Duration {
 				arrivals <- time.Now()
-				return frozen(r)
+				return 2 * time.Hour
 			}}
 			var logged strings.Builder
 			proxies := proxiesOf(stuck, &fakeServer{name: "up"})
 			proxies[0].ErrorLog, proxies[0].ErrorHandler = log.New(&logged, "", 0), func(http.ResponseWriter, *http.Request, error) {}
 			h := splithttp.Handler(pickerOf(t, split.Backend{Name: "stable", Weight: 1}), nil, proxies)
-			sendSteadily(t, h, 40*time.Second, patience)
+			sendSteadily(t, h, 70*time.Second, patience)
 
 			close(arrivals)
 			var seconds []float64
@@ -56,12 +57,12 @@ func TestAFrozenServerGetsSingleRequestsAtWaitsThatDouble(t *testing.T) {
 			for at := range arrivals {
 				seconds = append(seconds, at.Sub(first).Seconds())
 			}
-			assert.Equal(t, []float64{0.1, 0.2, 0.3, 0.4, 0.5, 0.6, 0.7, 0.8, 0.9, 1, 2, 4, 8, 16, 26, 36}, seconds)
+			assert.Equal(t, []float64{0.1, 1.1, 3.1, 7.1, 15.1, 25.1, 35.1, 45.1, 55.1, 65.1}, seconds)
 
 			stuck.answerTime = nil
 			time.Sleep(10 * time.Second)
 			assert.Equal(t, map[string]int{"stuck": 5, "up": 5}, count(h, 10))
-			assert.Equal(t, `splithttp: server 0 of version "stable" at stuck is silent: it has answered nothing for over a second
+			assert.Equal(t, `splithttp: server 0 of version "stable" at stuck is silent: `+cause+`
 splithttp: server 0 of version "stable" at stuck is back
 `, logged.String())
 		})
@@ -122,11 +123,11 @@ func TestAServerThatFailsAtOnceGetsNoTurnsOfSlowOnes(t *testing.T) {
 		failing := &fakeServer{name: "failing", status: http.StatusServiceUnavailable}
 		h := oneVersion(t, proxiesOf(failing, &fakeServer{name: "a", answerTime: slow}, &fakeServer{name: "b", answerTime: slow}))
 		sendSteadily(t, h, 15*time.Second, time.Hour)
-		assert.EqualValues(t, 100, failing.requests.Load())
+		assert.InDelta(t, 100, failing.requests.Load(), 2, "it can get more until its third 5xx")
 	})
 }
 
-func TestAServerThatWasFrozenAndThenDownReturnsAfterItsPause(t *testing.T) {
+func TestAServerThatWasFrozenAndThenDownReturnsAfterItsWait(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		stuck := &fakeServer{name: "stuck", answerTime: frozen}
 		var logged strings.Builder
@@ -138,7 +139,7 @@ func TestAServerThatWasFrozenAndThenDownReturnsAfterItsPause(t *testing.T) {
 		count(h, 2)
 		assert.Contains(t, logged.String(), "is paused")
 		stuck.isDown = false
-		time.Sleep(time.Second)
+		time.Sleep(10 * time.Second)
 		assert.Equal(t, map[string]int{"stuck": 5, "up": 5}, count(h, 10))
 	})
 }
@@ -154,19 +155,83 @@ func (s refusing) RoundTrip(r *http.Request) (*http.Response, error) {
 	return res, err
 }
 
-func TestARefusalDoesNotMakeAServerSilent(t *testing.T) {
+func TestARefusalIsNoDebt(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		first := &fakeServer{name: "first"}
 		proxies := proxiesOf(first, &fakeServer{name: "second"})
 		proxies[0].Transport = refusing{first}
 		h := oneVersion(t, proxies)
-		for range 2 {
+		for range 20 {
 			outcome(h, request("POST", "/refused", ""))
 		}
-		time.Sleep(time.Hour)
-		first.answerTime = func(*http.Request) time.Duration { return 900 * time.Millisecond }
-		sendSteadily(t, h, time.Second, time.Hour)
-		assert.EqualValues(t, 1+10, first.requests.Load())
+		assert.Equal(t, map[string]int{"first": 5, "second": 5}, count(h, 10))
+	})
+}
+
+func TestFromItsThird5xxAServerLosesItsShareUntilItAnswers(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var logged strings.Builder
+		failing := &fakeServer{name: "failing", status: http.StatusServiceUnavailable}
+		proxies := proxiesOf(failing, &fakeServer{name: "up"})
+		proxies[0].ErrorLog = log.New(&logged, "", 0)
+		h := oneVersion(t, proxies)
+		assert.Equal(t, map[string]int{"503": 4, "up": 96}, count(h, 100))
+		sendSteadily(t, h, 20*time.Second, time.Hour)
+		assert.EqualValues(t, 4+19, failing.requests.Load(), "its responses keep the wait at a second")
+
+		failing.status = 0
+		time.Sleep(time.Second)
+		assert.Equal(t, map[string]int{"failing": 5, "up": 5}, count(h, 10))
+		assert.Equal(t, `splithttp: server 0 of version "0" at failing is failing: its last three responses were a 5xx
+splithttp: server 0 of version "0" at failing is back
+`, logged.String())
+	})
+}
+
+func TestServersThatAllFailShareTheirTurns(t *testing.T) {
+	a, b := &fakeServer{name: "a", status: 500}, &fakeServer{name: "b", status: 503}
+	assert.Equal(t, map[string]int{"500": 50, "503": 50}, count(oneVersion(t, proxiesOf(a, b)), 100))
+}
+
+func TestABurstOfSlowRequestsIsShared(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var fakes []*fakeServer
+		for range 10 {
+			fakes = append(fakes, &fakeServer{name: "slow", answerTime: func(*http.Request) time.Duration { return 30 * time.Second }})
+		}
+		h := oneVersion(t, proxiesOf(fakes...))
+		var all sync.WaitGroup
+		for _, burst := range []int{9, 201} {
+			for range burst {
+				all.Go(func() { count(h, 1) })
+			}
+			time.Sleep(2 * time.Second)
+		}
+		all.Wait()
+		for _, s := range fakes {
+			assert.EqualValues(t, 21, s.requests.Load())
+		}
+	})
+}
+
+func TestLongPollsAreNotLogged(t *testing.T) {
+	random := testseed.Rand(t, 226, 1)
+	synctest.Test(t, func(t *testing.T) {
+		var logged strings.Builder
+		poll := func(r *http.Request) time.Duration { return time.Duration(len(r.URL.RawQuery)) * 25 * time.Second }
+		proxies := proxiesOf(&fakeServer{name: "a", answerTime: poll}, &fakeServer{name: "b", answerTime: poll}, &fakeServer{name: "c", answerTime: poll})
+		for _, proxy := range proxies {
+			proxy.ErrorLog = log.New(&logged, "", 0)
+		}
+		h := oneVersion(t, proxies)
+		var all sync.WaitGroup
+		for range 2000 {
+			target := []string{"/", "/?p"}[random.IntN(2)]
+			all.Go(func() { outcome(h, request("POST", target, "")) })
+			time.Sleep(100 * time.Millisecond)
+		}
+		all.Wait()
+		assert.Empty(t, logged.String())
 	})
 }
 

@@ -1,0 +1,124 @@
+package splithttp
+
+import (
+	"bufio"
+	"cmp"
+	"errors"
+	"io"
+	"net"
+	"net/http"
+	"sync/atomic"
+
+	"github.com/readdress/readdress/internal/serve/forward"
+	"github.com/readdress/readdress/internal/serve/httpedit"
+	"github.com/readdress/readdress/internal/serve/notes"
+	"github.com/readdress/readdress/split"
+)
+
+// A request is the state of one request across its attempts.
+type request struct {
+	*generation
+	original *http.Request
+	body     *keptBody // nil if it has none
+	user     uint64    // the hash of the user's ID, or 0
+	login    uint64    // the hash of the client's address if it logs in on its connection, or 0
+	version  int       // the one that was picked first, or -1
+
+	tried     map[*health]bool // the servers that have failed
+	receivers int              // how many of those may have received the request
+}
+
+var errNoServer = errors.New("splithttp: no version that may get the request has a server")
+
+func (g *generation) ServeHTTP(w http.ResponseWriter, original *http.Request) {
+	r := request{generation: g, original: original}
+	if g.userOf != nil {
+		r.user = split.Hash(g.userOf(original))
+	}
+	if forward.LoginOf(original.Header) != forward.NoLogin {
+		r.login = split.Hash(original.RemoteAddr)
+		r.user = cmp.Or(r.user, r.login)
+	}
+	var err error
+	r.version, err = g.picker.PickHash(r.user)
+	if err != nil {
+		r.turnDown(w, http.StatusInternalServerError, err)
+		return
+	}
+	var first turn
+	g.pool.locked(func() { first = r.nextTurn() })
+	if first.server == nil {
+		r.turnDown(w, http.StatusBadGateway, errNoServer)
+		return
+	}
+	if original.ContentLength != 0 && original.Body != nil {
+		r.body = &keptBody{body: original.Body}
+	}
+	if len(original.Header["Upgrade"]) > 0 {
+		w = tunnelWriter{w}
+	}
+	r.send(w, first)
+}
+
+// turnDown answers a request that goes to no server.
+func (r *request) turnDown(w http.ResponseWriter, status int, cause error) {
+	if r.version >= 0 {
+		notes.Edit(r.original, func(f *notes.Facts) { f.Version = r.versions[r.version].name })
+	}
+	notes.Fail(r.original, cause)
+	http.Error(w, http.StatusText(status), status)
+}
+
+// nextTurn chooses a server, under the lock. It looks for a reachable one in the request's version, then in the
+// others by their weights, and then in the same order for any. The turn has no server if none is left.
+func (r *request) nextTurn() turn {
+	for _, worst := range []rank{reachable, unreachable} {
+		chosen, lacks := r.version, func(v int) bool { return !r.versions[v].has(worst, r.tried) }
+		if lacks(chosen) {
+			chosen, _ = r.picker.PickExcept(r.user, lacks) // which is -1 after an error
+		}
+		if chosen >= 0 {
+			return r.versions[chosen].choose(r.login, r.tried).beginTurn()
+		}
+	}
+	return turn{}
+}
+
+func (r *request) turnAfter(failed *health) turn {
+	if r.tried == nil {
+		r.tried = map[*health]bool{}
+	}
+	r.tried[failed] = true
+	return r.nextTurn()
+}
+
+// A keptBody stays open as long as another server can get it, although a transport closes it after a failed dial.
+type keptBody struct {
+	body                io.ReadCloser
+	isClaimed, isClosed atomic.Bool // a read or a response claims it
+	isBroken            atomic.Bool // a read has failed before Close, as when the client is too slow
+}
+
+func (b *keptBody) Read(p []byte) (int, error) {
+	b.isClaimed.Store(true)
+	n, err := b.body.Read(p)
+	b.isBroken.Store(err != nil && err != io.EOF && !b.isClosed.Load())
+	return n, err
+}
+
+func (b *keptBody) Close() error {
+	if !b.isClaimed.Load() {
+		return nil
+	}
+	b.isClosed.Store(true)
+	return b.body.Close()
+}
+
+// A tunnelWriter keeps the bytes that a client has sent before the 101, which httputil would leave in a buffer.
+type tunnelWriter struct{ http.ResponseWriter }
+
+func (w tunnelWriter) Unwrap() http.ResponseWriter { return w.ResponseWriter }
+
+func (w tunnelWriter) Hijack() (net.Conn, *bufio.ReadWriter, error) {
+	return httpedit.Hijack(w.ResponseWriter)
+}

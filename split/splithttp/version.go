@@ -1,0 +1,112 @@
+package splithttp
+
+import (
+	"math"
+	"slices"
+)
+
+// A version is the servers behind one backend of the picker. Its methods need the pool's lock.
+type version struct {
+	name    string
+	isValid bool
+	servers []*server
+	turns   uint64
+	// The turns of servers that are passed over have their own counter. Giving them to the next in line
+	// would double that one's load.
+	spareTurns uint64
+}
+
+// A rank says how fit a server is to take a request that is not its own turn. A lower one is better.
+type rank int8
+
+const (
+	sound       rank = iota // it is neither failing nor behind another
+	reachable               // as far as is known, or else its wait is over
+	unreachable             // it is the last resort
+	excluded                // it is out, or the request has tried it
+)
+
+func (s *server) rank(leastDebt int, tried map[*health]bool) rank {
+	switch {
+	case s.isOut, tried[s.health]:
+		return excluded
+	case s.isUnreachable && !s.wait.isOver():
+		return unreachable
+	case s.isFailing(), s.isBehind(leastDebt):
+		return reachable
+	}
+	return sound
+}
+
+// leastDebt returns that of the servers in whose favor others may be passed over, or math.MaxInt if there is none.
+func (v *version) leastDebt(tried map[*health]bool) int {
+	least := math.MaxInt
+	for _, s := range v.servers {
+		if !s.isOut && !tried[s.health] && !s.isUnreachable && !s.isFailing() {
+			least = min(least, s.debt)
+		}
+	}
+	return least
+}
+
+// has reports whether a server has at least the given rank.
+func (v *version) has(worst rank, tried map[*health]bool) bool {
+	return v.isValid && slices.ContainsFunc(v.servers, func(s *server) bool { return s.rank(math.MaxInt, tried) <= worst })
+}
+
+// choose returns the server whose turn it is, or else one of the best. login is as in a request.
+func (v *version) choose(login uint64, tried map[*health]bool) *server {
+	if login != 0 {
+		return v.chooseForLogin(login, tried)
+	}
+	if len(tried) == 0 { // a retry that took a turn would make the failed server the next request's first choice too
+		v.turns++
+		if s := v.at(v.turns); !s.isOut && !v.passesOver(s) {
+			return s
+		}
+	}
+	v.spareTurns++
+	return v.chooseSpare(v.spareTurns, tried)
+}
+
+func (v *version) at(number uint64) *server { return v.servers[number%uint64(len(v.servers))] }
+
+// passesOver reports whether s loses a turn now. If so, that is also the moment to tell its log.
+func (v *version) passesOver(s *server) bool {
+	if !s.isBehind(0) || s.wait.isOver() || !s.isBehind(v.leastDebt(nil)) { // the first test spares most requests the search
+		return false
+	}
+	s.notePassedOver()
+	return true
+}
+
+// chooseForLogin returns the same server for each message on a connection. A debt alone does not count, since that
+// changes between two messages. A server with a fault gets a login after each wait, so that it can come back.
+func (v *version) chooseForLogin(hash uint64, tried map[*health]bool) *server {
+	for i := range uint64(len(v.servers)) {
+		s := v.at(hash + i)
+		if s.isOut || tried[s.health] {
+			continue
+		}
+		v.passesOver(s) // which finds any fault
+		if s.err == nil || s.wait.isOver() {
+			return s
+		}
+	}
+	return v.chooseSpare(hash, tried)
+}
+
+// chooseSpare returns one of the servers with the best rank. Successive numbers give each of those its share.
+func (v *version) chooseSpare(number uint64, tried map[*health]bool) *server {
+	leastDebt, bestRank := v.leastDebt(tried), excluded
+	best := make([]*server, 0, 16)
+	for _, s := range v.servers {
+		switch rank := s.rank(leastDebt, tried); {
+		case rank < bestRank:
+			best, bestRank = append(best[:0], s), rank
+		case rank == bestRank:
+			best = append(best, s)
+		}
+	}
+	return best[number%uint64(len(best))]
+}
