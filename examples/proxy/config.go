@@ -145,9 +145,8 @@ func setPools(routes, old *route.Table[*service]) {
 		earlier[identity{pattern, s.When.Key()}] = s
 	}
 	for pattern, s := range routes.All() {
-		if key := (identity{pattern, s.When.Key()}); earlier[key] != nil {
-			s.pool, s.picker = earlier[key].pool, earlier[key].picker
-			delete(earlier, key) // so that a duplicate of the route gets its own
+		if same, ok := earlier[identity{pattern, s.When.Key()}]; ok {
+			s.pool, s.picker = same.pool, same.picker
 		}
 		var versions []map[string]*httputil.ReverseProxy
 		for _, b := range s.Backends {

@@ -48,8 +48,12 @@ func (s *service) leaveOut(down downServers) {
 	hasHealthy := slices.ContainsFunc(s.Backends, func(b backend) bool {
 		return b.Weight > 0 && !b.Invalid && slices.ContainsFunc(b.servers(), func(name string) bool { return b.proxies[name] != nil && !down[name] })
 	})
-	for _, server := range s.pool.Servers() {
-		s.pool.SetOut(server.Name, down[server.Name] && hasHealthy)
+	for _, isOut := range []bool{false, true} { // in this order, so that no request finds all of them out
+		for _, server := range s.pool.Servers() {
+			if isOut == (down[server.Name] && hasHealthy) {
+				s.pool.SetOut(server.Name, isOut)
+			}
+		}
 	}
 }
 

@@ -15,7 +15,7 @@ import (
 	"github.com/readdress/readdress/rewrite"
 )
 
-const maxReceivers = 3
+const maxReceivers = 3 // of one request, so that one which crashes its server cannot reach all
 
 // An attempt sends a request to one server, and passes it on after a failure. It has all it needs in one allocation.
 type attempt struct {
@@ -63,7 +63,7 @@ func (a *attempt) getConn(address string) {
 func (a *attempt) gotConn(httptrace.GotConnInfo) {
 	a.isDialing.Store(false)
 	a.wasConnected.Store(true)
-	a.pool.locked(func() { a.turn.isUnreachable = false })
+	a.pool.locked(func() { a.turn.isPaused = false })
 }
 
 // receive is the ModifyResponse of the attempt.
@@ -85,7 +85,7 @@ type failure int8
 
 const (
 	afterResponse failure = iota // ModifyResponse or a tunnel has failed
-	refused                      // the request itself is at fault
+	badRequest                   // the request itself is at fault, or was over before it asked for a connection
 	clientLeft                   // its client has left, or its deadline has passed
 	leftSlowDial                 // the same, after a second without a connection, as to a host that is switched off
 	notConnected                 // the dial or the TLS handshake has failed
@@ -93,13 +93,16 @@ const (
 	brokeOff                     // it has hung up, or has sent nonsense
 )
 
+// classify takes the first cause that holds.
 func (a *attempt) classify(out *http.Request, err error) failure {
 	_, isTooLarge := errors.AsType[*http.MaxBytesError](err)
 	switch hasEnded := out.Context().Err() != nil; {
 	case a.hasResponse:
 		return afterResponse
 	case isTooLarge, errors.Is(err, rewrite.ErrRefused), httpcopy.RefusalOf(out) != nil, a.body != nil && a.body.isBroken.Load():
-		return refused
+		return badRequest
+	case hasEnded && !a.isDialing.Load() && !a.wasConnected.Load():
+		return badRequest
 	case hasEnded && a.isDialing.Load() && time.Since(a.turn.began) >= time.Second:
 		return leftSlowDial
 	case hasEnded:
@@ -126,7 +129,7 @@ func (a *attempt) fail(w http.ResponseWriter, out *http.Request, err error) {
 		}
 	})
 	if next.server == nil {
-		a.answer(w, out, err)
+		a.writeError(w, out, err)
 		return
 	}
 	if kind != notConnected {
@@ -134,30 +137,30 @@ func (a *attempt) fail(w http.ResponseWriter, out *http.Request, err error) {
 	}
 	a.end()
 	a.hasPassedOn = true
-	a.send(w, next)
+	a.request.send(w, next) // a new attempt, with a copy of the request's state
 }
 
 // mayGoOn counts the servers that may have received the request, and reports whether another may get it.
 func (a *attempt) mayGoOn(kind failure, out *http.Request) bool {
 	switch {
-	case kind == notConnected && !a.wasConnected.Load():
+	case kind == notConnected && !a.wasConnected.Load(): // no server has seen it, so any method may go on
 		return a.body == nil || !a.body.isClaimed.Load()
 	case kind == notConnected, kind == brokeOff:
-		a.receivers++
+		a.receiversLeft--
 	case kind == timedOut && !a.turn.hasServedOthers(): // or else it is the request that is slow, here as elsewhere
-		a.receivers = max(a.receivers+1, maxReceivers-1) // which leaves one more at most
+		a.receiversLeft = min(a.receiversLeft-1, 1)
 	default:
 		return false
 	}
-	return onlyReads(a.original) && onlyReads(out) && a.receivers < maxReceivers // the proxy may have changed the request
+	return onlyReads(a.original) && onlyReads(out) && a.receiversLeft > 0 // the proxy may have changed the request
 }
 
 func onlyReads(r *http.Request) bool {
 	return r.ContentLength == 0 && (r.Method == http.MethodGet || r.Method == http.MethodHead)
 }
 
-// answer leaves the failure to the server's proxy, or else answers 400 to a refusal and 502 to anything else.
-func (a *attempt) answer(w http.ResponseWriter, out *http.Request, err error) {
+// writeError leaves the failure to the server's proxy, or else answers 400 to a refusal and 502 to anything else.
+func (a *attempt) writeError(w http.ResponseWriter, out *http.Request, err error) {
 	if wrapper, ok := w.(tunnelWriter); ok { // the caller may assert the type of its own
 		w = wrapper.ResponseWriter
 	}

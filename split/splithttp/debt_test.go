@@ -164,7 +164,31 @@ func TestARefusalIsNoDebt(t *testing.T) {
 		for range 20 {
 			outcome(h, request("POST", "/refused", ""))
 		}
+		left, leave := context.WithCancel(t.Context())
+		leave()
+		proxies[0].Transport = new(http.Transport) // which asks for no connection then
+		for range 20 {
+			outcome(h, request("POST", "/", "").WithContext(left))
+		}
+		proxies[0].Transport = first
 		assert.Equal(t, map[string]int{"first": 5, "second": 5}, count(h, 10))
+	})
+}
+
+func TestALateRefusalDoesNotShortenTheWait(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		stuck := &fakeServer{name: "stuck", answerTime: func(r *http.Request) time.Duration {
+			return map[bool]time.Duration{true: 20 * time.Second, false: time.Hour}[r.URL.Path == "/refused"]
+		}}
+		proxies := proxiesOf(stuck, &fakeServer{name: "up"})
+		proxies[0].Transport = refusing{stuck}
+		h := oneVersion(t, proxies)
+		for range 2 {
+			go outcome(h, request("POST", "/refused", ""))
+			time.Sleep(time.Millisecond)
+		}
+		sendSteadily(t, h, 30*time.Second, time.Hour)
+		assert.EqualValues(t, 2+5, stuck.requests.Load(), "the tries are after 1, 3, 7, 15 and 25 seconds")
 	})
 }
 

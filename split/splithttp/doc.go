@@ -19,19 +19,19 @@
 //
 // # Servers that are passed over
 //
-// The servers of a version take turns, beginning with a random one. A server's debt is the number of requests that it
-// has got since its last answer. If it owes two more than another, it is passed over, except for a single request
-// after each wait. That is a second, and doubles up to ten while there is no response at all.
+// The servers of a version take turns, beginning with a random one. An answer is any response, except a 5xx from the
+// third in a row on. That server is failing, and no other is passed over in its favor. A server's debt is the number
+// of requests that it has got since its last answer. If it owes two more than another, it is passed over, except for
+// a single request after each wait. That is a second, and doubles up to ten while there is no response at all.
 //
-// The debt is endless while a server cannot be reached, or since a client has left after waiting a second for a
-// connection. Such a server gets other requests only if no version has anything else. From its third 5xx in a row, a
-// server's responses are no answers, and no other is passed over in its favor.
+// A server is paused while it cannot be reached, or since a client has left after waiting a second for a connection.
+// Its debt is then endless. Apart from those single requests, it gets one only if no version has anything else.
 //
 // So a server that answers at once can get more than its share. The requests that a frozen one does get wait for the
 // transport's ResponseHeaderTimeout, or until their clients leave.
 //
 // A login by NTLM, Negotiate or Kerberos belongs to its connection, and takes no turn. Its RemoteAddr chooses among the
-// servers that have no [Status].Err, and also chooses the version if the request has no user.
+// servers that have no [Status].Err or have had no request for 15 seconds, and the version if it has no user.
 //
 // Connections are noticed through package httptrace. A transport of your own has to pass the request's context on to
 // an http.Transport, and needs another context for a request of its own.

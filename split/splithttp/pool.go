@@ -137,7 +137,7 @@ func (p *Pool) Servers() (list []Status) {
 	defer p.mu.Unlock()
 	for _, v := range p.current().versions {
 		for _, s := range v.servers {
-			list = append(list, Status{s.name, v.name, s.active, s.isOut, s.err})
+			list = append(list, Status{s.name, v.name, s.active, s.isOut, s.reported})
 		}
 	}
 	return list

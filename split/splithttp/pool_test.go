@@ -191,6 +191,8 @@ func TestLoginsAloneFindABrokenServerAndItsReturn(t *testing.T) {
 		answers()
 		assert.EqualValues(t, 2, crashing.requests.Load())
 		crashing.crashes = false
+		time.Sleep(14 * time.Second)
+		assert.NotContains(t, answers(), "crashing", "a try could split a login")
 		time.Sleep(time.Second)
 		assert.Contains(t, answers(), "crashing")
 	})

@@ -24,14 +24,14 @@ type request struct {
 	login    uint64    // the hash of the client's address if it logs in on its connection, or 0
 	version  int       // the one that was picked first, or -1
 
-	tried     map[*health]bool // the servers that have failed
-	receivers int              // how many of those may have received the request
+	tried         map[*health]bool // the servers that have failed
+	receiversLeft int              // how many more may receive the request
 }
 
 var errNoServer = errors.New("splithttp: no version that may get the request has a server")
 
 func (g *generation) ServeHTTP(w http.ResponseWriter, original *http.Request) {
-	r := request{generation: g, original: original}
+	r := request{generation: g, original: original, receiversLeft: maxReceivers}
 	if g.userOf != nil {
 		r.user = split.Hash(g.userOf(original))
 	}
@@ -69,10 +69,10 @@ func (r *request) turnDown(w http.ResponseWriter, status int, cause error) {
 	http.Error(w, http.StatusText(status), status)
 }
 
-// nextTurn chooses a server, under the lock. It looks for a reachable one in the request's version, then in the
+// nextTurn chooses a server, under the lock. It looks for a usable one in the request's version, then in the
 // others by their weights, and then in the same order for any. The turn has no server if none is left.
 func (r *request) nextTurn() turn {
-	for _, worst := range []rank{reachable, unreachable} {
+	for _, worst := range []rank{usable, paused} {
 		chosen, lacks := r.version, func(v int) bool { return !r.versions[v].has(worst, r.tried) }
 		if lacks(chosen) {
 			chosen, _ = r.picker.PickExcept(r.user, lacks) // which is -1 after an error

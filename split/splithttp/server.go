@@ -13,7 +13,7 @@ import (
 	"github.com/readdress/readdress/internal/text/logtext"
 )
 
-// A server is a proxy in one version of one generation. Its methods need the pool's lock, except for the last two.
+// A server is a proxy in one version of one generation. Its methods need the pool's lock, except logf and String.
 type server struct {
 	*health
 	pool                 *Pool
@@ -23,18 +23,18 @@ type server struct {
 
 // A health is the state of a name, and outlives a generation. The package's comment defines the debt.
 type health struct {
-	address atomic.Value // the string that its transport has last dialed, which unlike a URL no client can choose
-	active  int
-	isOut   bool
-	err     error // why it has been reported, until it is back
+	address  atomic.Value // the string that its transport has last dialed, which unlike a URL no client can choose
+	active   int
+	isOut    bool
+	reported error // the fault that its log has been told of, until it is back
 
-	debt          int
-	isUnreachable bool      // which makes the debt endless
-	owesSince     time.Time // when the debt began
-	loss          error     // why a part of it will never be answered, or nil
-	errorsInARow  int       // how many of its latest responses were a 5xx
-	responses     uint64    // all that it has ever sent
-	wait          wait
+	debt         int
+	isPaused     bool      // which makes the debt endless
+	owesSince    time.Time // when the debt began
+	unreported   error     // why a part of it is lost, which is reported when the server loses a turn
+	errorsInARow int       // how many of its latest responses were a 5xx
+	responses    uint64    // all that it has ever sent
+	wait         wait
 }
 
 // A wait begins with each request. When it is over, even a server that is passed over keeps its next turn.
@@ -47,10 +47,11 @@ func (w wait) isOver() bool {
 	return time.Since(w.began) >= min(time.Second<<min(w.doublings, 4), 10*time.Second)
 }
 
-func (h *health) isBehind(leastDebt int) bool { return h.isUnreachable || h.debt-2 >= leastDebt }
+func (h *health) isBehind(leastDebt int) bool { return h.isPaused || h.debt-2 >= leastDebt }
+func (h *health) mayBeBehind() bool           { return h.isBehind(0) }
 func (h *health) isFailing() bool             { return h.errorsInARow >= 3 }
 
-// A turn is one request's place in the debt of a server.
+// A turn is one request at one server, with the server's state from before it began.
 type turn struct {
 	*server
 	began           time.Time
@@ -60,13 +61,15 @@ type turn struct {
 
 func (s *server) beginTurn() turn {
 	t := turn{s, time.Now(), s.responses, s.wait}
-	if s.isBehind(0) && s.wait.isOver() {
+	if s.mayBeBehind() && s.wait.isOver() {
 		s.wait.doublings++
 	}
 	if s.debt == 0 {
 		s.owesSince = t.began
 	}
-	s.debt, s.active, s.wait.began = s.debt+1, s.active+1, t.began
+	s.debt++
+	s.active++
+	s.wait.began = t.began
 	return t
 }
 
@@ -79,16 +82,18 @@ var (
 )
 
 func (s *server) noteResponse(status int) {
-	s.responses, s.errorsInARow, s.wait.doublings = s.responses+1, s.errorsInARow+1, 0
+	s.responses++
+	s.wait.doublings = 0
+	s.errorsInARow++
 	if status < http.StatusInternalServerError {
 		s.errorsInARow = 0
 	}
 	if s.isFailing() {
-		s.loss = errFailing
+		s.unreported = errFailing
 		return
 	}
-	s.debt, s.loss = 0, nil
-	if s.err != nil && !s.isUnreachable { // one that is stopping still answers its last requests
+	s.debt, s.unreported = 0, nil
+	if s.reported != nil && !s.isPaused { // one that is stopping still answers its last requests
 		s.report(nil)
 	}
 }
@@ -96,22 +101,25 @@ func (s *server) noteResponse(status int) {
 func (t turn) noteFailure(kind failure, cause error) {
 	switch {
 	case kind == notConnected, kind == leftSlowDial:
-		if !t.isUnreachable {
+		if !t.isPaused {
 			t.report(fmt.Errorf("is paused: %w", cause))
 		}
-		t.isUnreachable, t.wait.began = true, time.Now() // a dial can take longer than the wait
+		t.isPaused, t.wait.began = true, time.Now() // a dial can take longer than the wait
 	case t.hasServedOthers(): // so it no longer owes this turn
-	case kind == refused: // it has had no chance to answer
-		t.debt, t.wait = t.debt-1, t.waitBefore
+	case kind == badRequest: // it has had no chance to answer
+		t.debt--
+		if t.wait.began.Equal(t.began) { // no later request has begun a wait
+			t.wait = t.waitBefore
+		}
 	default:
-		t.loss = fmt.Errorf("is silent: %w", cause)
+		t.unreported = fmt.Errorf("is silent: %w", cause)
 	}
 }
 
 // notePassedOver reports a fault once that is certain. A debt alone may be long polls.
 func (s *server) notePassedOver() {
-	if s.err == nil && (s.loss != nil || time.Since(s.owesSince) >= time.Minute) {
-		s.report(cmp.Or(s.loss, errSilent))
+	if s.reported == nil && (s.unreported != nil || time.Since(s.owesSince) >= time.Minute) {
+		s.report(cmp.Or(s.unreported, errSilent))
 	}
 }
 
@@ -119,9 +127,9 @@ func (s *server) notePassedOver() {
 func (s *server) report(fault error) {
 	news := fmt.Errorf("splithttp: %v %w", s, cmp.Or(fault, errors.New("is back")))
 	s.pool.afterwards = append(s.pool.afterwards, func() { s.logf("%v", news) })
-	s.err = nil
+	s.reported = nil
 	if fault != nil {
-		s.err = news
+		s.reported = news
 	}
 }
 

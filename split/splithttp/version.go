@@ -3,6 +3,7 @@ package splithttp
 import (
 	"math"
 	"slices"
+	"time"
 )
 
 // A version is the servers behind one backend of the picker. Its methods need the pool's lock.
@@ -10,7 +11,7 @@ type version struct {
 	name    string
 	isValid bool
 	servers []*server
-	turns   uint64
+	turns   uint64 // how many first attempts it has had, from a random start
 	// The turns of servers that are passed over have their own counter. Giving them to the next in line
 	// would double that one's load.
 	spareTurns uint64
@@ -20,20 +21,20 @@ type version struct {
 type rank int8
 
 const (
-	sound       rank = iota // it is neither failing nor behind another
-	reachable               // as far as is known, or else its wait is over
-	unreachable             // it is the last resort
-	excluded                // it is out, or the request has tried it
+	sound    rank = iota // it is neither failing nor behind another
+	usable               // it is one of those, or it is paused and its wait is over
+	paused               // it is the last resort
+	excluded             // it is out, or the request has tried it
 )
 
 func (s *server) rank(leastDebt int, tried map[*health]bool) rank {
 	switch {
 	case s.isOut, tried[s.health]:
 		return excluded
-	case s.isUnreachable && !s.wait.isOver():
-		return unreachable
+	case s.isPaused && !s.wait.isOver():
+		return paused
 	case s.isFailing(), s.isBehind(leastDebt):
-		return reachable
+		return usable
 	}
 	return sound
 }
@@ -42,14 +43,14 @@ func (s *server) rank(leastDebt int, tried map[*health]bool) rank {
 func (v *version) leastDebt(tried map[*health]bool) int {
 	least := math.MaxInt
 	for _, s := range v.servers {
-		if !s.isOut && !tried[s.health] && !s.isUnreachable && !s.isFailing() {
+		if !s.isOut && !tried[s.health] && !s.isPaused && !s.isFailing() {
 			least = min(least, s.debt)
 		}
 	}
 	return least
 }
 
-// has reports whether a server has at least the given rank.
+// has reports whether the version is valid, and has a server of the rank worst or a better one.
 func (v *version) has(worst rank, tried map[*health]bool) bool {
 	return v.isValid && slices.ContainsFunc(v.servers, func(s *server) bool { return s.rank(math.MaxInt, tried) <= worst })
 }
@@ -61,7 +62,9 @@ func (v *version) choose(login uint64, tried map[*health]bool) *server {
 	}
 	if len(tried) == 0 { // a retry that took a turn would make the failed server the next request's first choice too
 		v.turns++
-		if s := v.at(v.turns); !s.isOut && !v.passesOver(s) {
+		if s := v.at(v.turns); v.passesOver(s) {
+			s.notePassedOver()
+		} else if !s.isOut {
 			return s
 		}
 	}
@@ -71,25 +74,20 @@ func (v *version) choose(login uint64, tried map[*health]bool) *server {
 
 func (v *version) at(number uint64) *server { return v.servers[number%uint64(len(v.servers))] }
 
-// passesOver reports whether s loses a turn now. If so, that is also the moment to tell its log.
+// passesOver reports whether s loses a turn because of its debt. mayBeBehind spares most requests the search.
 func (v *version) passesOver(s *server) bool {
-	if !s.isBehind(0) || s.wait.isOver() || !s.isBehind(v.leastDebt(nil)) { // the first test spares most requests the search
-		return false
-	}
-	s.notePassedOver()
-	return true
+	return !s.isOut && s.mayBeBehind() && !s.wait.isOver() && s.isBehind(v.leastDebt(nil))
 }
 
 // chooseForLogin returns the same server for each message on a connection. A debt alone does not count, since that
-// changes between two messages. A server with a fault gets a login after each wait, so that it can come back.
+// changes between two messages. Logins try a reported server only if other requests do not, as with Kerberos.
 func (v *version) chooseForLogin(hash uint64, tried map[*health]bool) *server {
 	for i := range uint64(len(v.servers)) {
 		s := v.at(hash + i)
-		if s.isOut || tried[s.health] {
-			continue
+		if v.passesOver(s) {
+			s.notePassedOver()
 		}
-		v.passesOver(s) // which finds any fault
-		if s.err == nil || s.wait.isOver() {
+		if isFit := s.reported == nil || time.Since(s.wait.began) >= 15*time.Second; isFit && !s.isOut && !tried[s.health] {
 			return s
 		}
 	}
