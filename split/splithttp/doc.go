@@ -14,8 +14,8 @@
 //     on once at most, and only if its server has answered no other request meanwhile.
 //
 // Nothing else is sent twice. An [http.Transport], however, repeats an idempotent request to the same server if a
-// connection fails that it has used before. A request changes its version only if no server of that can be reached
-// or is left to try, and never to one that is Invalid or has the weight 0.
+// connection fails that it has used before. A request changes its version only if each server of that is paused, out
+// or has failed it, and never to one that is Invalid or has the weight 0.
 //
 // # Servers that are passed over
 //
@@ -30,8 +30,9 @@
 // So a server that answers at once can get more than its share. The requests that a frozen one does get wait for the
 // transport's ResponseHeaderTimeout, or until their clients leave.
 //
-// A login by NTLM, Negotiate or Kerberos belongs to its connection, and takes no turn. Its RemoteAddr chooses among the
-// servers that have no [Status].Err or have had no request for 15 seconds, and the version if it has no user.
+// A login by NTLM, Negotiate or Kerberos belongs to its connection, and takes no turn. Its RemoteAddr chooses the version,
+// unless it has a user, and the server. It avoids one that has a [Status].Err or has been behind for a second, unless that
+// has had no request for 15 seconds. A login can fail if such a state changes between its messages.
 //
 // Connections are noticed through package httptrace. A transport of your own has to pass the request's context on to
 // an http.Transport, and needs another context for a request of its own.
@@ -39,7 +40,7 @@
 // # Errors
 //
 // The share of an Invalid version gets 500, and so does every request if all weights are 0. A request gets 502
-// if no version has a server. Otherwise the ErrorHandler of the last server that was tried answers.
+// if no version has a server that is not out. Otherwise the ErrorHandler of the last server that was tried answers.
 //
 // A server's ErrorLog gets one line with the cause when it is passed over, and one when it is back. If it may still
 // answer all that it owes, as with long polls, the first line comes only after a minute. The log also gets the other

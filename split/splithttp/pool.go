@@ -21,7 +21,7 @@ import (
 //
 //	handler := splithttp.Handler(picker, userOf, []*httputil.ReverseProxy{stable1, stable2}, []*httputil.ReverseProxy{canary})
 //
-// It is a [Pool] whose servers are fixed, and are named by their indexes. userOf is as for [Pool.Set]. Handler copies
+// It is a [Pool] whose servers are fixed, and are named by their indexes in their lists. userOf is as for [Pool.Set]. Handler copies
 // the lists. It panics if picker or a proxy is nil, or if the number of lists is wrong.
 func Handler(picker *split.Picker, userOf func(*http.Request) string, versions ...[]*httputil.ReverseProxy) http.Handler {
 	lists := make([][]*server, len(versions))
@@ -79,7 +79,7 @@ func (p *Pool) Set(picker *split.Picker, userOf func(*http.Request) string, vers
 
 func (p *Pool) set(picker *split.Picker, userOf func(*http.Request) string, lists [][]*server) *generation {
 	if picker == nil {
-		panic("splithttp: the picker is nil: pass the result of split.New")
+		panic("splithttp: the picker is nil: pass the result of split.New, or give Set exactly one map")
 	}
 	names, validity := insplit.Backends(picker)
 	if len(names) != len(lists) {
@@ -117,18 +117,22 @@ func (p *Pool) SetOut(name string, isOut bool) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	h := p.current().health[name]
-	if h != nil {
-		h.isOut = isOut
+	if h == nil {
+		return false
 	}
-	return h != nil
+	if h.isOut && !isOut {
+		h.wait = wait{} // it may have been restarted, so its next turn tries it
+	}
+	h.isOut = isOut
+	return true
 }
 
 // A Status describes a server of a Pool.
 type Status struct {
 	Name, Version string // the server's key in its map, and the name of its backend in the picker or else its index
-	Active        int    // its requests in progress, including those from earlier results of Set
+	Active        int    // its requests in progress, since Set has last added its name
 	IsOut         bool   // as SetOut has last said
-	Err           error  // why it is passed over, as its ErrorLog has been told; nil again once it is back
+	Err           error  // why it is passed over, from the time when its ErrorLog is told until it is back
 }
 
 // Servers returns the state of the servers of the latest Set, in the order of their versions and then by their names.

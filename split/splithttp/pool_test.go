@@ -115,7 +115,7 @@ func TestASetThatPanicsChangesNothing(t *testing.T) {
 	proxies := byName(&fakeServer{name: "a"})
 	pool.Set(nil, nil, proxies)
 	assert.PanicsWithValue(t, `splithttp: server "b" of version 0 is nil: leave it out`, func() { pool.Set(nil, nil, named{"b": nil}) })
-	assert.PanicsWithValue(t, "splithttp: the picker is nil: pass the result of split.New", func() { pool.Set(nil, nil, proxies, proxies) })
+	assert.PanicsWithValue(t, "splithttp: the picker is nil: pass the result of split.New, or give Set exactly one map", func() { pool.Set(nil, nil, proxies, proxies) })
 	assert.Equal(t, map[string]int{"a": 1}, count(&pool, 1))
 }
 
@@ -174,6 +174,35 @@ func TestBothMessagesOfALoginReachOneServerAndTakeNoTurn(t *testing.T) {
 	for _, name := range []string{"a", "b", "c"} {
 		assert.InDelta(t, 100, logins[name], 35, name)
 	}
+}
+
+func TestAFrozenServerStallsFewLogins(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		stuck := &fakeServer{name: "stuck", answerTime: frozen}
+		h := oneVersion(t, proxiesOf(stuck, &fakeServer{name: "up"}))
+		var open sync.WaitGroup
+		for client := range 500 {
+			open.Go(func() { logIn(h, client, func() {}) })
+			time.Sleep(100 * time.Millisecond)
+		}
+		assert.Less(t, stuck.requests.Load(), int32(15), "its share is 250")
+		open.Wait()
+	})
+}
+
+func TestAServerThatIsPutBackIsTriedAtOnce(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var pool splithttp.Pool
+		restarted := &fakeServer{name: "restarted", isDown: true}
+		pool.Set(nil, nil, byName(restarted, &fakeServer{name: "up"}))
+		sendSteadily(t, &pool, 20*time.Second, time.Hour)
+		restarted.isDown = false
+		pool.SetOut("restarted", false)
+		assert.Equal(t, map[string]int{"up": 10}, count(&pool, 10), "it has not been out")
+		pool.SetOut("restarted", true)
+		pool.SetOut("restarted", false)
+		assert.Equal(t, map[string]int{"restarted": 5, "up": 5}, count(&pool, 10))
+	})
 }
 
 // With Kerberos, every request can be a login.

@@ -28,7 +28,7 @@ type request struct {
 	receiversLeft int              // how many more may receive the request
 }
 
-var errNoServer = errors.New("splithttp: no version that may get the request has a server")
+var errNoServer = errors.New("splithttp: no version that may get the request has a server, or SetOut has taken all of them out")
 
 func (g *generation) ServeHTTP(w http.ResponseWriter, original *http.Request) {
 	r := request{generation: g, original: original, receiversLeft: maxReceivers}

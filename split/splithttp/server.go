@@ -94,7 +94,8 @@ func (s *server) noteResponse(status int) {
 	}
 	s.debt, s.unreported = 0, nil
 	if s.reported != nil && !s.isPaused { // one that is stopping still answers its last requests
-		s.report(nil)
+		s.report(errors.New("is back"))
+		s.reported = nil
 	}
 }
 
@@ -123,14 +124,11 @@ func (s *server) notePassedOver() {
 	}
 }
 
-// report tells the log of a fault, or that the server is back if that is nil.
+// report tells the log, once the lock is free.
 func (s *server) report(fault error) {
-	news := fmt.Errorf("splithttp: %v %w", s, cmp.Or(fault, errors.New("is back")))
+	news := fmt.Errorf("splithttp: %v %w", s, fault)
 	s.pool.afterwards = append(s.pool.afterwards, func() { s.logf("%v", news) })
-	s.reported = nil
-	if fault != nil {
-		s.reported = news
-	}
+	s.reported = news
 }
 
 func (s *server) logf(format string, args ...any) {

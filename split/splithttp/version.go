@@ -12,8 +12,7 @@ type version struct {
 	isValid bool
 	servers []*server
 	turns   uint64 // how many first attempts it has had, from a random start
-	// The turns of servers that are passed over have their own counter. Giving them to the next in line
-	// would double that one's load.
+	// Turns that are lost have their own counter, since giving them to the next in line would double its load.
 	spareTurns uint64
 }
 
@@ -79,15 +78,17 @@ func (v *version) passesOver(s *server) bool {
 	return !s.isOut && s.mayBeBehind() && !s.wait.isOver() && s.isBehind(v.leastDebt(nil))
 }
 
-// chooseForLogin returns the same server for each message on a connection. A debt alone does not count, since that
-// changes between two messages. Logins try a reported server only if other requests do not, as with Kerberos.
+// chooseForLogin returns the same server for each message on a connection. A debt counts only after a second, since
+// it changes between two messages. Logins try a doubtful server only if other requests do not, as with Kerberos.
 func (v *version) chooseForLogin(hash uint64, tried map[*health]bool) *server {
+	leastDebt := v.leastDebt(nil)
 	for i := range uint64(len(v.servers)) {
 		s := v.at(hash + i)
 		if v.passesOver(s) {
 			s.notePassedOver()
 		}
-		if isFit := s.reported == nil || time.Since(s.wait.began) >= 15*time.Second; isFit && !s.isOut && !tried[s.health] {
+		isDoubtful := s.reported != nil || s.isBehind(leastDebt) && time.Since(s.owesSince) >= time.Second
+		if !s.isOut && !tried[s.health] && (!isDoubtful || time.Since(s.wait.began) >= 15*time.Second) {
 			return s
 		}
 	}
