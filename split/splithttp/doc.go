@@ -25,7 +25,8 @@
 // a single request after each wait. That is a second, and doubles up to ten while there is no response at all.
 //
 // A server is paused while it cannot be reached, or since a client has left after waiting a second for a connection.
-// Its debt is then endless. Apart from those single requests, it gets one only if no version has anything else.
+// Its debt is then endless. Its wait stays a second while the others of its version are in trouble too. Apart from
+// those single requests, it gets one only if no version has anything else.
 //
 // So a server that answers at once can get more than its share. The requests that a frozen one does get wait for the
 // transport's ResponseHeaderTimeout, or until their clients leave.

@@ -49,6 +49,7 @@ func (w wait) isOver() bool {
 
 func (h *health) isBehind(leastDebt int) bool { return h.isPaused || h.debt-2 >= leastDebt }
 func (h *health) mayBeBehind() bool           { return h.isBehind(0) }
+func (h *health) isOverdue() bool             { return h.debt > 0 && time.Since(h.owesSince) >= time.Second }
 func (h *health) isFailing() bool             { return h.errorsInARow >= 3 }
 
 // A turn is one request at one server, with the server's state from before it began.
@@ -75,12 +76,6 @@ func (s *server) beginTurn() turn {
 
 func (t turn) hasServedOthers() bool { return t.responses != t.responsesBefore }
 
-// The text of a fault continues a sentence about its server.
-var (
-	errFailing = errors.New("is failing: its last three responses were a 5xx")
-	errSilent  = errors.New("is silent: it has answered nothing for a minute")
-)
-
 func (s *server) noteResponse(status int) {
 	s.responses++
 	s.wait.doublings = 0
@@ -89,7 +84,7 @@ func (s *server) noteResponse(status int) {
 		s.errorsInARow = 0
 	}
 	if s.isFailing() {
-		s.unreported = errFailing
+		s.unreported = errors.New("is failing: its last three responses were a 5xx")
 		return
 	}
 	s.debt, s.unreported = 0, nil
@@ -120,11 +115,11 @@ func (t turn) noteFailure(kind failure, cause error) {
 // notePassedOver reports a fault once that is certain. A debt alone may be long polls.
 func (s *server) notePassedOver() {
 	if s.reported == nil && (s.unreported != nil || time.Since(s.owesSince) >= time.Minute) {
-		s.report(cmp.Or(s.unreported, errSilent))
+		s.report(cmp.Or(s.unreported, errors.New("is silent: it has answered nothing for a minute")))
 	}
 }
 
-// report tells the log, once the lock is free.
+// report tells the log, once the lock is free. The text of fault continues a sentence about the server.
 func (s *server) report(fault error) {
 	news := fmt.Errorf("splithttp: %v %w", s, fault)
 	s.pool.afterwards = append(s.pool.afterwards, func() { s.logf("%v", news) })

@@ -146,6 +146,23 @@ func TestOneRequestTriesAnUnreachableServerAfterEachWait(t *testing.T) {
 	})
 }
 
+func TestARollingRestartFindsTheServerThatHasReturned(t *testing.T) {
+	for _, dialTime := range []time.Duration{0, 10 * time.Second} { // the second server refuses, or is switched off
+		synctest.Test(t, func(t *testing.T) {
+			first, second, canary := &fakeServer{name: "first", isDown: true}, &fakeServer{name: "second"}, &fakeServer{name: "canary"}
+			picker := pickerOf(t, split.Backend{Weight: 9}, split.Backend{Weight: 1})
+			h := splithttp.Handler(picker, nil, proxiesOf(first, second), proxiesOf(canary))
+			sendSteadily(t, h, 17*time.Second, time.Hour) // which ends early in a wait of ten seconds
+			first.isDown, second.isDown, second.dialTime = false, true, dialTime
+			canary.requests.Store(0)
+			second.dials.Store(0)
+			sendSteadily(t, h, 5*time.Second, time.Hour)
+			assert.EqualValues(t, 10, canary.requests.Load())
+			assert.Less(t, second.dials.Load(), int32(30), "of 90")
+		})
+	}
+}
+
 func TestARefusedRequestDoesNotUseUpTheTryAfterAPause(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		first := &fakeServer{name: "first", isDown: true}

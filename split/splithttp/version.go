@@ -20,8 +20,9 @@ type version struct {
 type rank int8
 
 const (
-	sound    rank = iota // it is neither failing nor behind another
-	usable               // it is one of those, or it is paused and its wait is over
+	sound    rank = iota // nothing of the following holds
+	doubtful             // it has owed an answer for a second, or it is paused and has had no request for that long
+	usable               // it is failing, or behind another
 	paused               // it is the last resort
 	excluded             // it is out, or the request has tried it
 )
@@ -30,10 +31,14 @@ func (s *server) rank(leastDebt int, tried map[*health]bool) rank {
 	switch {
 	case s.isOut, tried[s.health]:
 		return excluded
-	case s.isPaused && !s.wait.isOver():
+	case s.isPaused && time.Since(s.wait.began) < time.Second:
 		return paused
+	case s.isPaused: // the rest of its wait holds only beside a sound server, or a rolling restart would leave none
+		return doubtful
 	case s.isFailing(), s.isBehind(leastDebt):
 		return usable
+	case s.isOverdue():
+		return doubtful
 	}
 	return sound
 }
@@ -79,7 +84,7 @@ func (v *version) passesOver(s *server) bool {
 }
 
 // chooseForLogin returns the same server for each message on a connection. A debt counts only after a second, since
-// it changes between two messages. Logins try a doubtful server only if other requests do not, as with Kerberos.
+// it changes between two messages. Logins try a server in trouble only if other requests do not, as with Kerberos.
 func (v *version) chooseForLogin(hash uint64, tried map[*health]bool) *server {
 	leastDebt := v.leastDebt(nil)
 	for i := range uint64(len(v.servers)) {
@@ -87,8 +92,8 @@ func (v *version) chooseForLogin(hash uint64, tried map[*health]bool) *server {
 		if v.passesOver(s) {
 			s.notePassedOver()
 		}
-		isDoubtful := s.reported != nil || s.isBehind(leastDebt) && time.Since(s.owesSince) >= time.Second
-		if !s.isOut && !tried[s.health] && (!isDoubtful || time.Since(s.wait.began) >= 15*time.Second) {
+		isAvoided := s.reported != nil || s.isBehind(leastDebt) && s.isOverdue()
+		if !s.isOut && !tried[s.health] && (!isAvoided || time.Since(s.wait.began) >= 15*time.Second) {
 			return s
 		}
 	}
