@@ -37,7 +37,7 @@ func TestTheManualHasTheseHandlers(t *testing.T) {
 	}
 	assert.Equal(t, []string{
 		`Mount("/app", proxy)`,
-		`proxy`,
+		`Handler(nil, nil, proxy)`,
 		`Mount("/app", Public(proxy))`,
 	}, handlers)
 }
