@@ -14,10 +14,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"net"
 	"net/http"
 	"net/url"
 	"os"
+	"reflect"
 	"slices"
 	"strings"
 	"time"
@@ -63,10 +65,18 @@ func Handler(next http.Handler, done ...func(*http.Request, Record)) http.Handle
 		if r.Body != nil && r.Body != http.NoBody {
 			x.body.ReadCloser, x.request.Body = r.Body, &x.body
 		}
+		if reflect.TypeOf(r.Body) == limitedBody { // ParseForm cuts any other type off at 10 MB
+			x.request.Body = http.MaxBytesReader(nil, &x.body, math.MaxInt64)
+		}
+		if httpcopy.TrustsHTTPS(r.Context()) {
+			notes.Balanced(&x.request)
+		}
 		defer x.finish(r, done)
 		next.ServeHTTP(&x.writer, &x.request)
 	}}
 }
+
+var limitedBody = reflect.TypeOf(http.MaxBytesReader(nil, nil, 0))
 
 // An exchange has the state of one request, in one allocation.
 type exchange struct {
@@ -117,7 +127,7 @@ func report(done []func(*http.Request, Record), r *http.Request, rec Record) {
 
 func (rec *Record) addFacts(f *notes.Facts) {
 	rec.Redirect, rec.Checked, rec.Denied = f.Redirect, f.Checks > 0, f.Checks > f.Passes
-	rec.Version, rec.Err, rec.runs = f.Version, f.Err, slices.Clone(f.Runs)
+	rec.Version, rec.Err, rec.runs, rec.forwardedFor = f.Version, f.Err, slices.Clone(f.Runs), f.ForwardedFor
 	for _, t := range f.Tries {
 		if t.URL != nil {
 			ended := cmp.Or(t.Ended, time.Now())

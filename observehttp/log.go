@@ -20,7 +20,8 @@ import (
 // level is Warn for a 5xx and for a response that has broken off while its client was there, and otherwise Info.
 // A nil logger selects [slog.Default] at the time of each request.
 //
-// A line has no query, no value of a ;jsessionid in a path, no header but Host, and nothing that an error quotes.
+// A line has no query, no value of a ;jsessionid in a path, and nothing that an error quotes. Its only headers are
+// Host and, if rewritehttp.TrustHTTPS has trusted the request, the last 256 bytes of X-Forwarded-For.
 // What is not printable is escaped, so that no client can forge a line, and each value is clipped at 1,024 bytes.
 //
 // If the logger is enabled for Debug, a line also has the backend's path, and the [Record.Rules] without their
@@ -48,8 +49,8 @@ func Log(logger *slog.Logger) func(*http.Request, Record) {
 
 func appendRequest(line []slog.Attr, r *http.Request, rec *Record) []slog.Attr {
 	client, _, _ := net.SplitHostPort(r.RemoteAddr) // a middleware may have left out the port
-	line = append(line, text("client", cmp.Or(client, r.RemoteAddr)), text("method", r.Method), text("host", r.Host),
-		path("path", rec.URL), slog.Int("status", rec.Status), slog.Int64("bytes_in", rec.BytesIn), slog.Int64("bytes_out", rec.BytesOut),
+	line = append(line, text("client", cmp.Or(client, r.RemoteAddr)), text("forwarded_for", rec.forwardedFor),
+		text("method", r.Method), text("host", r.Host), path("path", rec.URL), slog.Int("status", rec.Status), slog.Int64("bytes_in", rec.BytesIn), slog.Int64("bytes_out", rec.BytesOut),
 		slog.Float64("seconds", rec.Duration.Seconds()), text("route", rec.Pattern))
 	if rec.Redirect >= 0 {
 		line = append(line, slog.Int("redirect", rec.Redirect))

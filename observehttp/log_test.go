@@ -144,3 +144,37 @@ func TestWhatAnErrorQuotesIsLeftOut(t *testing.T) {
 		assert.Equal(t, "web: "+line.values["error"], line.values["earlier_attempts"])
 	}
 }
+
+func TestTheLogHasTheEndOfATrustedBalancersList(t *testing.T) {
+	isHTTPS := func(r *http.Request) bool { return r.Header.Get("X-Forwarded-Proto") == "https" }
+	editing := http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { r.Header.Set("X-Forwarded-For", "edited") })
+	line := new(rawHandler)
+	report := observehttp.Log(slog.New(line))
+	for _, h := range []http.Handler{
+		observehttp.Handler(rewritehttp.TrustHTTPS(editing, isHTTPS), report),
+		rewritehttp.TrustHTTPS(observehttp.Handler(editing, report), isHTTPS),
+	} {
+		h.ServeHTTP(httptest.NewRecorder(), get("/", "X-Forwarded-Proto", "https", "X-Forwarded-For", strings.Repeat("\x80", 5000), "X-Forwarded-For", "198.51.100.7"))
+		assert.Equal(t, strings.Repeat(`\x80`, 242)+", 198.51.100.7", line.values["forwarded_for"])
+		assert.Equal(t, "192.0.2.1", line.values["client"])
+		h.ServeHTTP(httptest.NewRecorder(), get("/", "X-Forwarded-For", "203.0.113.66"))
+		assert.NotContains(t, line.values, "forwarded_for")
+	}
+}
+
+func TestALargeFormBehindALimitArrivesWhole(t *testing.T) {
+	for size, want := range map[int]string{11 << 20: "11 <nil>", 13 << 20: "0 http: request body too large"} {
+		var got string
+		var read int64
+		app := http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+			err := r.ParseForm()
+			got = fmt.Sprint(len(r.PostForm.Get("text"))>>20, " ", err)
+		})
+		r := httptest.NewRequest("POST", "/", strings.NewReader("text="+strings.Repeat("a", size)))
+		r.Header.Set("Content-Type", "application/x-www-form-urlencoded")
+		observed := observehttp.Handler(app, func(_ *http.Request, rec observehttp.Record) { read = rec.BytesIn })
+		http.MaxBytesHandler(observed, 12<<20).ServeHTTP(httptest.NewRecorder(), r)
+		assert.Equal(t, want, got)
+		assert.EqualValues(t, min(size+len("text="), 12<<20), read)
+	}
+}

@@ -43,7 +43,8 @@ type Record struct {
 	// If a proxy has given up a silent peer, Err names that, and matches ErrAbortHandler only for a backend.
 	Err error
 
-	runs []notes.Run
+	runs         []notes.Run
+	forwardedFor string
 }
 
 // An Attempt is one try to get a response from a server. Attempts are noted by rewritehttp.NewProxy, by

@@ -6,6 +6,7 @@ import (
 	"net/http"
 
 	"github.com/readdress/readdress/internal/serve/httpcopy"
+	"github.com/readdress/readdress/internal/serve/notes"
 )
 
 // TrustHTTPS returns a handler that tells next, through the request's context, that the client uses
@@ -18,7 +19,7 @@ import (
 //
 // [NewProxy] takes such a request for one from the balancer. It sends X-Forwarded-Proto: https, and appends
 // to X-Forwarded-For instead of replacing it. It also passes on X-Real-IP and some other headers of balancers.
-// So a client that isHTTPS believes can also claim any address.
+// So a client that isHTTPS believes can also claim any address. observehttp.Log has the end of that list too.
 //
 // When next returns, the original request gets the Pattern that next has set, and the temporary files of
 // an upload are removed, as by [Middleware]. A request for which isHTTPS is true is copied, in one
@@ -36,6 +37,7 @@ func TrustHTTPS(next http.Handler, isHTTPS func(*http.Request) bool) http.Handle
 		passed := r
 		if isHTTPS(r) {
 			passed = httpcopy.WithTrustedHTTPS(r)
+			notes.Balanced(r)
 		}
 		defer httpcopy.ReleaseUnchanged(passed, r, r.MultipartForm)
 		next.ServeHTTP(w, passed)

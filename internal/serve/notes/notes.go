@@ -14,6 +14,7 @@ import (
 	"net/http"
 	"net/url"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -24,6 +25,7 @@ import (
 // Facts are what has been noted about one request.
 type Facts struct {
 	Pattern        string // as an observehttp.Handler further in has found it
+	ForwardedFor   string // the end of that header, if a trusted balancer has sent it
 	Redirect       int    // the index of the rule, or -1
 	Checks, Passes int    // how many guards have called their check, and how many of those have passed the request on
 	Version        string // the last one that a pool has chosen
@@ -95,6 +97,15 @@ func (n *Notes) editAll(change func(*Facts)) {
 	for ; n != nil; n = n.outer {
 		change(&n.facts)
 	}
+}
+
+// Balanced notes that r comes from a trusted balancer, unless that is known. Balancers append to X-Forwarded-For,
+// so its end is the part that a client can neither forge nor push out.
+func Balanced(r *http.Request) {
+	Edit(r, func(f *Facts) {
+		list := strings.Join(r.Header["X-Forwarded-For"], ", ")
+		f.ForwardedFor = cmp.Or(f.ForwardedFor, list[max(len(list)-256, 0):])
+	})
 }
 
 // Apply is Program.Apply on a URL of r. It notes the run if that has changed or refused the URL.
