@@ -63,14 +63,14 @@ func (inspector) KeepingPaths(v Inverse, asked URL) Inverse {
 	return v
 }
 
-func (inspector) EditURLs(header, value string, edit func(string) string) string {
+func (inspector) EditURLs(header, value string, edit func(url, relations string) string) string {
 	switch header {
 	case "Refresh":
 		return editRefresh(value, edit)
 	case "Link":
 		return editLinks(value, edit)
 	}
-	return edit(value)
+	return edit(value, "")
 }
 
 // MapURL is Location with the Outcome.

@@ -92,8 +92,8 @@ func skip(s string, i int, set string) int {
 // [Inverse.Location]. Parameters, including "anchor", are unchanged, as is
 // everything after a syntax error. A tab counts as a control byte only inside a target.
 //
-// By default, package rewritehttp maps only the targets that have the backend's address, because many
-// backends intend Link for caches and tools.
+// By default, package rewritehttp maps only the targets that turn a page or have the backend's address, because
+// many backends intend the others for caches and tools.
 func (v Inverse) Link(value string) (string, bool) {
 	if hasControlButTab(value) {
 		return "", true
@@ -126,7 +126,7 @@ func (v Inverse) Link(value string) (string, bool) {
 }
 
 // editRefresh is Refresh with a function in place of an Inverse. If that returns "", so does editRefresh.
-func editRefresh(value string, edit func(url string) string) string {
+func editRefresh(value string, edit func(url, relations string) string) string {
 	if hasControl(value) {
 		return ""
 	}
@@ -134,7 +134,7 @@ func editRefresh(value string, edit func(url string) string) string {
 	if !ok || at.of(value) == "" {
 		return value
 	}
-	url := edit(at.of(value))
+	url := edit(at.of(value), "")
 	if url == "" {
 		return ""
 	}
@@ -143,7 +143,7 @@ func editRefresh(value string, edit func(url string) string) string {
 }
 
 // editLinks is like editRefresh for a Link header, from which it removes only the links that edit rejects.
-func editLinks(value string, edit func(url string) string) string {
+func editLinks(value string, edit func(url, relations string) string) string {
 	if hasControlButTab(value) {
 		return ""
 	}
@@ -152,7 +152,7 @@ func editLinks(value string, edit func(url string) string) string {
 	for at, next := nextLink(value, 0); at.end > 0; at, next = nextLink(value, next) {
 		url := at.of(value)
 		if url != "" {
-			url = edit(url)
+			url = edit(url, relationsOf(value[at.end+1:next]))
 		}
 		switch {
 		case url == "" && at.of(value) != "":
@@ -190,18 +190,35 @@ func nextLink(value string, from int) (at extent, next int) {
 		return extent{}, len(value)
 	}
 	at = extent{i + 1, i + end}
+	_, later := cutOutsideQuotes(value[at.end+1:], ',')
+	return at, len(value) - len(later)
+}
+
+// relationsOf returns the value of the first "rel" among the parameters of a link, without its quotes.
+func relationsOf(parameters string) string {
+	for parameter := ""; parameters != ""; {
+		parameter, parameters = cutOutsideQuotes(parameters, ';')
+		if name, value, _ := strings.Cut(parameter, "="); equalLower(strings.TrimSpace(name), "rel") {
+			return strings.Trim(value, " \t\",")
+		}
+	}
+	return ""
+}
+
+// cutOutsideQuotes is strings.Cut for the first separator that is not in a quoted string.
+func cutOutsideQuotes(s string, separator byte) (before, after string) {
 	quoted := false
-	for i = at.end + 1; i < len(value); i++ {
-		switch c := value[i]; {
+	for i := 0; i < len(s); i++ {
+		switch c := s[i]; {
 		case quoted && c == '\\':
 			i++
 		case c == '"':
 			quoted = !quoted
-		case c == ',' && !quoted:
-			return at, i + 1
+		case c == separator && !quoted:
+			return s[:i], s[i+1:]
 		}
 	}
-	return at, len(value)
+	return s, ""
 }
 
 // Destination maps the Destination header of a WebDAV request (RFC 4918,

@@ -20,9 +20,10 @@ import (
 )
 
 // ModifyResponse returns a function for httputil.ReverseProxy.ModifyResponse
-// that maps back Location, Content-Location, Refresh and Set-Cookie, and those URLs in Link that have the
-// backend's address. It removes values that [rewrite.Inverse] rejects, and Alt-Svc, which would send
-// clients past the proxy. To offer an Alt-Svc of your own, set it after the call, or in a middleware.
+// that maps back Location, Content-Location, Refresh and Set-Cookie. It also maps HX-Redirect, Turbolinks-Location
+// and the links in Link with the relation next, prev, first or last, unless their path has the removed prefix anywhere.
+// Other links are mapped only if they have the backend's address. It removes values that [rewrite.Inverse] rejects,
+// and Alt-Svc, which would send clients past the proxy. To offer an Alt-Svc of your own, set it after the call, or in a middleware.
 //
 // If a response sets a cookie and then deletes one of that name for another Path, and both Paths become the same,
 // it removes the deletion.
@@ -40,7 +41,7 @@ import (
 //	}
 //
 // more names further headers to map: Link, for all its URLs, or any header whose value is a URL,
-// such as HX-Redirect. If your transport passes early hints on, they bypass
+// which is then mapped like Location. If your transport passes early hints on, they bypass
 // ModifyResponse and are not mapped.
 //
 // It names in Vary the headers that routehttp.Route has asked about to choose the request's route.
@@ -145,7 +146,7 @@ func MapHeader(h http.Header, inverse func() rewrite.Inverse, more ...string) {
 type mappedHeader struct {
 	name      string              // canonical
 	kind      rewrite.MappingKind // the part of an Inverse that maps its paths
-	isPassive bool                // only its URLs with the upstream's address are mapped
+	isPassive bool                // only some of its URLs are mapped, as mapper.isDue says
 }
 
 // headerNamed returns the header with a canonical name.
@@ -158,13 +159,26 @@ func headerNamed(name string) mappedHeader {
 
 type headerList []mappedHeader
 
-// defaultHeaders leaves most of Link alone, because many backends intend it for caches and tools.
+// defaultHeaders leaves most of Link alone. A preload has to agree with its page, which is not mapped, and a canonical
+// or translated page may lie in another mount.
 var defaultHeaders = headerList{
 	{name: "Location", kind: rewrite.MapLocation},
 	{name: "Content-Location", kind: rewrite.MapLocation},
 	{name: "Refresh", kind: rewrite.MapLocation},
 	{name: "Set-Cookie", kind: rewrite.MapCookiePath},
 	{name: "Link", kind: rewrite.MapLocation, isPassive: true},
+	{name: "Hx-Redirect", kind: rewrite.MapLocation, isPassive: true},
+	{name: "Turbolinks-Location", kind: rewrite.MapLocation, isPassive: true},
+}
+
+// turnsPage reports whether text has a relation that clients follow like a redirect. It may be a whole value of Link.
+func turnsPage(text string) bool {
+	for word := range strings.FieldsFuncSeq(text, func(c rune) bool { return strings.ContainsRune(" \t\"=,;", c) }) {
+		if slices.ContainsFunc([]string{"next", "prev", "first", "last"}, func(relation string) bool { return strings.EqualFold(word, relation) }) {
+			return true
+		}
+	}
+	return false
 }
 
 // mappedHeaders returns the default headers and those in more, each once. A pointer leaves room in the
@@ -186,7 +200,8 @@ func mappedHeaders(more []string) *headerList {
 func (l headerList) anyIn(header http.Header, rec *httpcopy.Record) bool {
 	for _, h := range l {
 		for _, value := range header[h.name] {
-			if (!h.isPassive || strings.Contains(value, "//")) && !rec.HasMapped(h.name, value) {
+			mayBeDue := !h.isPassive || h.name != "Link" || strings.Contains(value, "//") || turnsPage(value)
+			if mayBeDue && !rec.HasMapped(h.name, value) {
 				return true
 			}
 		}
@@ -223,7 +238,7 @@ func (h mappedHeader) apply(header http.Header, keep []string, m *mapper) {
 			if isOfBackend && len(values) > 1 && deletesAnother(value, to, earlierPaths) {
 				to = ""
 			}
-		case h.name == "Refresh" || h.name == "Link":
+		case h.name == "Refresh", h.name == "Link", h.isPassive:
 			to, m.results = m.mapEach(h, value)
 		default:
 			to = m.mapURL(h.name, value)

@@ -69,8 +69,8 @@ func WithInverse(r *http.Request, client, u rewrite.URL, result rewrite.Result) 
 //
 // # WebDAV
 //
-// To map the Destination header of a WebDAV request, call this once inside each Mount or Handler, and
-// refuse the request if the result is false:
+// A [ProxyTransport] maps the Destination header of a WebDAV request by itself. For a server in this process,
+// call this once inside each Mount or Handler, and refuse the request if the result is false:
 //
 //	if value := r.Header.Get("Destination"); value != "" {
 //		to, ok := rewritehttp.Inverse(r).Destination(value)
@@ -81,9 +81,8 @@ func WithInverse(r *http.Request, client, u rewrite.URL, result rewrite.Result) 
 //		r.Header.Set("Destination", to)
 //	}
 //
-// A handler knows neither the path of a proxy's target nor its Forward rules, so its result would lie
-// outside them. With a proxy, the innermost call therefore has to move into the proxy's Transport. Set the
-// header there on a clone of the request, and return an error if the result is false.
+// Do not do that in front of a proxy, whose transport then leaves the header alone. A handler knows neither the
+// path of the proxy's target nor its Forward rules, so its result would lie outside them.
 // The URLs in WebDAV's XML are not mapped, because bodies are never rewritten.
 func Inverse(r *http.Request, aliases ...string) rewrite.Inverse {
 	rec := httpcopy.RecordOf(r)

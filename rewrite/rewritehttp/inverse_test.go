@@ -167,7 +167,7 @@ func TestModifyResponseHeaders(t *testing.T) {
 			"Set-Cookie": {"a=1; Path=/", "b=2", "c=3; Path=/c; Domain=shop.example"}, "Link": {"</d>"}, "Hx-Redirect": {"/e"}, "Destination": {"/f"},
 		}, http.Header{
 			"Location": {"/app/a"}, "Content-Location": {"http://shop.example/app/b"}, "Refresh": {"5; url=/app/c"},
-			"Set-Cookie": {"a=1; Path=/app", "b=2", "c=3; Path=/app/c; Domain=shop.example"}, "Link": {"</d>"}, "Hx-Redirect": {"/e"}, "Destination": {"/f"},
+			"Set-Cookie": {"a=1; Path=/app", "b=2", "c=3; Path=/app/c; Domain=shop.example"}, "Link": {"</d>"}, "Hx-Redirect": {"/app/e"}, "Destination": {"/f"},
 		}},
 		{"more headers", []string{"link", "HX-Redirect", "Location"}, http.Header{
 			"Location": {"/a"}, "Link": {"</d>", "</e>, </f>"}, "Hx-Redirect": {"/e"},

@@ -16,6 +16,7 @@ package rewritehttp
 // Whoever wants one of them left alone, as Public and Inverse.Without do, gives it the level 0 at once.
 
 import (
+	"cmp"
 	"strings"
 
 	"github.com/readdress/readdress/internal/inspect"
@@ -84,11 +85,13 @@ func (m *mapper) mapURL(header, url string) string {
 	if second, ok := m.secondInverse(mark, outcome); ok {
 		to, outcome = inrewrite.MapURL(m.restOfURL(second, mark), url)
 	}
-	if m.exchange.HidesUpstream && !isExempt && outcome != inspect.Explicit && m.wouldShowUpstream(to, mark, outcome) {
+	mayRemove := m.exchange.HidesUpstream && !isExempt && outcome != inspect.Explicit
+	if mayRemove && (m.wouldShowUpstream(to, mark, outcome) || !isPublic && m.leadsElsewhere(url, to)) {
 		return ""
 	}
 	key, isKept := httpcopy.KeyOf(header, to), isExempt || isPublic
 	mark = httpcopy.Mark{Path: m.levelAfter(mark.Path, outcome, isKept), Origin: m.levelAfter(mark.Origin, outcome, isKept)}
+	mark.Segments = m.givenSegments(httpcopy.PathOf(url), httpcopy.PathOf(to), outcome)
 	m.note(key, mark)
 	// A caller may still edit the origin, as from http to https. An unchanged path could also become one of the caller's own.
 	if key.PathAlone() != httpcopy.KeyOf(header, url).PathAlone() {
@@ -137,6 +140,7 @@ func (m *mapper) mapCookie(value string) (_ string, isOfBackend bool) {
 		Path:        m.levelAfter(mark.Path, outcome, keepsPath),
 		Origin:      min(mark.Origin, m.goal),
 		IsOfBackend: isOfBackend,
+		Segments:    m.givenSegments(httpcopy.CookieOf(value).Path, httpcopy.CookieOf(to).Path, outcome),
 	}
 	m.note(httpcopy.KeyOf(header, to), mapped)
 	return to, isOfBackend
@@ -178,6 +182,37 @@ func (m *mapper) levelAfter(level httpcopy.Level, outcome inspect.Outcome, isKep
 // isBehindMount reports whether no Middleware has rewritten the request since its mount. If one has, its rule may be
 // for one route alone, so the places outside it get to map what this one cannot.
 func (m *mapper) isBehindMount() bool { return m.record.Mount().IsLatestRewrite(m.record) }
+
+// givenSegments returns the beginning that mapping has given a path: the prefix, and any segments up to one that the
+// original does not have there. That is /docs if /a has become /docs/a, but /docs/docs if /docs/a has become /docs/docs/a.
+func (m *mapper) givenSegments(original, mapped string, outcome inspect.Outcome) string {
+	if outcome != inspect.Derived || mapped == original {
+		return ""
+	}
+	end, folder := 0, original+"/"
+	for end < min(len(mapped), len(folder)) && mapped[end] == folder[end] {
+		end++
+	}
+	end = max(end, len(mapped)-len(strings.TrimPrefix(mapped, m.inverse.Prefix())))
+	return mapped[:end+strings.IndexByte(mapped[end:]+"/", '/')]
+}
+
+// leadsElsewhere reports whether a URL with the upstream's address, which this place has turned into to, would pass an
+// outer mount unmapped, whose rules would then change its path. After a rule that adds /store, a client who follows /login
+// reaches /store/login. After a short link, it reaches /login.
+func (m *mapper) leadsElsewhere(url, to string) bool {
+	for mount := m.record.Mount().Earlier().Mount(); mount != nil && inrewrite.ShowsUpstream(m.inverse, url); mount = mount.Earlier().Mount() {
+		var outcome inspect.Outcome
+		to, outcome = inrewrite.MapURL(inverseOfMount(mount, nil), to)
+		followed := rewrite.URL{Scheme: mount.Record.Before.Scheme, Host: mount.Record.Before.Host, Path: cmp.Or(httpcopy.PathOf(to), "/")}
+		before, _ := mount.Record.Program.Apply(rewrite.BeforeLocation, &followed, nil) // a refusal changes nothing
+		after, _ := mount.Record.Program.Apply(rewrite.AfterLocation, &followed, nil)
+		if !outcome.IsMapped() && before.Then(after).Changed()&rewrite.PathChanged != 0 {
+			return true
+		}
+	}
+	return false
+}
 
 // wouldShowUpstream reports whether a URL would still have the upstream's address when it has passed the mounts around
 // this place. It can have that even after it has been mapped here, if an outer rule has made it the request's Host.
@@ -233,22 +268,27 @@ func (m *mapper) leadsBack(url string) bool {
 	return liesBelow(url, prefixOf(m.record)) || httpedit.SharesFirstSegment(url, m.record.First().Before.Path)
 }
 
-// mapEach maps the URLs in a value of Refresh or Link. Its receiver is a copy, which the closure moves to the heap,
+// mapEach maps those URLs in a value that are due. Its receiver is a copy, which the closure moves to the heap,
 // so it returns the results.
 func (m mapper) mapEach(h mappedHeader, value string) (string, []markedValue) {
-	to := inrewrite.EditURLs(h.name, value, func(url string) string {
-		if h.isPassive && !m.isFromUpstream(h.name, url) {
+	to := inrewrite.EditURLs(h.name, value, func(url, relations string) string {
+		header := h.name + relations // so that equal links with different relations have a mark each
+		if h.isPassive && !m.isDue(header, url, h.name != "Link" || turnsPage(relations)) {
 			if !strings.Contains(url, "//") { // a mark of its own keeps it from taking that of another link's path
-				m.note(httpcopy.KeyOf(h.name, url), m.markOf(h.name, url))
+				m.note(httpcopy.KeyOf(header, url), m.markOf(header, url))
 			}
 			return url
 		}
-		return m.mapURL(h.name, url)
+		return m.mapURL(header, url)
 	})
 	return to, m.results
 }
 
-// isFromUpstream reports whether a URL has the upstream's address, or has had it at an earlier place.
-func (m *mapper) isFromUpstream(header, url string) bool {
-	return inrewrite.ShowsUpstream(m.inverse, url) || m.markOf(header, url).Origin != httpcopy.Unmapped
+// isDue reports whether a URL of a passive header is to be mapped. It is if it has the upstream's address, or if an earlier
+// place has begun to map it. One that clients follow is due too, unless its writer has known this place's prefix.
+func (m *mapper) isDue(header, url string, isFollowed bool) bool {
+	if inrewrite.ShowsUpstream(m.inverse, url) || m.markOf(header, url).Origin != httpcopy.Unmapped {
+		return true
+	}
+	return isFollowed && !hasSegments(httpcopy.PathOf(url), m.inverse.Prefix())
 }

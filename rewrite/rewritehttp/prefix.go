@@ -62,3 +62,10 @@ func pathLiesBelow(path, prefix string) bool {
 	rest, ok := strings.CutPrefix(path, prefix)
 	return prefix != "" && ok && (rest == "" || rest[0] == '/')
 }
+
+// hasSegments reports whether an escaped path has those of a prefix anywhere. It is false for an empty prefix.
+func hasSegments(path, prefix string) bool {
+	path, _ = url.PathUnescape(path)
+	prefix, _ = url.PathUnescape(prefix)
+	return prefix != "" && strings.Contains(path+"/", prefix+"/")
+}

@@ -52,6 +52,11 @@ func NewProxyTransport() *ProxyTransport {
 // A ProxyTransport also refuses a request that has two spellings of one header with different values, such as X_User
 // and X-User, with an error that matches [rewrite.ErrRefused]. PHP and WSGI read both as one, so a client could override yours.
 //
+// If rules or the target have changed the path of a COPY or MOVE, it maps its Destination in the same way, through all mounts.
+// It refuses one that it cannot map, unless only a prefix was removed. It leaves alone a header that you have changed since the
+// first mount or rewrite. A backend that is told its prefix, by [Public], X-Forwarded-Prefix or a header such as
+// X-Script-Name, gets the client's own Destination, but only if that lies below what has been added to the path.
+//
 // It sends the first message of a login by NTLM on an HTTP/1 connection of its own. After a 401, that waits for the
 // last message for ten seconds, or until 1,024 later logins have begun. It has to come on the same connection of the client,
 // and to go to the same server. Logins that overlap can still fail if the client closes its connection after each message,
@@ -83,11 +88,11 @@ func (t *ProxyTransport) RoundTrip(r *http.Request) (res *http.Response, err err
 		return t.Transport.RoundTrip(r)
 	}
 	if hasRivalSpellings(r.Header) {
-		if r.Body != nil {
-			r.Body.Close()
-		}
-		notes.Fail(r, errRivalSpellings)
-		return nil, errRivalSpellings
+		return nil, refuse(r, errRivalSpellings)
+	}
+	r, err = withMappedDestination(r)
+	if err != nil {
+		return nil, refuse(r, err)
 	}
 	if httpcopy.RefusalOf(r) == nil {
 		observed := notes.Begin(r, "", r.URL)

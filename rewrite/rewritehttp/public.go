@@ -24,7 +24,7 @@ import (
 //
 // kinds says which paths stay as they are written. Without any, it is MapLocation.
 //
-//   - [rewrite.MapLocation] stands for Location, Content-Location, Refresh, and the further headers
+//   - [rewrite.MapLocation] stands for Location, and for the other headers with URLs
 //     that a mount or [ModifyResponse] maps. It also stands for a cookie's Path that is the [Prefix] or
 //     lies below it. Any other Path, such as /, gets the prefix, so that other applications do not get the cookie.
 //   - [rewrite.MapCookiePath] stands for the Path of all cookies. A handler outside Public then cannot
@@ -106,7 +106,7 @@ func (x *publicExchange) finish(w *ResponseWriter) {
 				isPublic = hasPublicPath(value, x.kinds, x.record)
 			}
 			if isPublic && !slices.Contains(x.outer[name], value) {
-				inrewrite.EditURLs(name, value, func(part string) string { return x.markAsFinished(name, part) })
+				inrewrite.EditURLs(name, value, func(part, relations string) string { return x.markAsFinished(name+relations, part) })
 			}
 		}
 	}

@@ -47,13 +47,18 @@ func (t *transport) RoundTrip(r *http.Request) (*http.Response, error) {
 	}
 	rewritten, err := withForwardRules(p, r)
 	if err != nil {
-		if r.Body != nil {
-			r.Body.Close()
-		}
-		notes.Fail(r, err)
-		return nil, err
+		return nil, refuse(r, err)
 	}
 	return t.next.RoundTrip(rewritten)
+}
+
+// refuse does what a RoundTripper owes a request that it does not send, and returns err.
+func refuse(r *http.Request, err error) error {
+	if r.Body != nil {
+		r.Body.Close()
+	}
+	notes.Fail(r, err)
+	return err
 }
 
 // CloseIdleConnections is what http.Client.CloseIdleConnections calls.

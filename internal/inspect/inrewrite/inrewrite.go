@@ -19,7 +19,7 @@ var inspector = inspect.Find[interface {
 	WithExchange(rewrite.Inverse, inspect.Exchange) rewrite.Inverse
 	Exchange(rewrite.Inverse) inspect.Exchange
 	KeepingPaths(rewrite.Inverse, rewrite.URL) rewrite.Inverse
-	EditURLs(header, value string, edit func(string) string) string
+	EditURLs(header, value string, edit func(url, relations string) string) string
 	WithFinalHost(rewrite.Inverse, string) rewrite.Inverse
 	NewInverse(client, backend rewrite.URL, legs []Leg, aliases []string) rewrite.Inverse
 	ForPrefix(rewrite.Inverse, string) rewrite.Inverse
@@ -82,8 +82,8 @@ func KeepingPaths(v rewrite.Inverse, asked rewrite.URL) rewrite.Inverse {
 }
 
 // EditURLs passes each URL in the value of a header through edit, which returns "" to remove it. Only Refresh and
-// Link are more than one URL. The result is "" if nothing is left.
-func EditURLs(header, value string, edit func(url string) string) string {
+// Link are more than one URL, and only a link has relations, as in "prev first". The result is "" if nothing is left.
+func EditURLs(header, value string, edit func(url, relations string) string) string {
 	return inspector.EditURLs(header, value, edit)
 }
 

@@ -1,12 +1,13 @@
 // Package httpcopy gives an http.Request, or a copy of it, a rewritten URL. Packages rewritehttp and
 // routehttp share it, so that each can make its copy in one allocation.
 //
-// What is known about a request travels in its context, under six keys:
+// What is known about a request travels in its context, under seven keys:
 //
 //   - copyKey finds the latest copy, whether or not that remembers its rewrite.
 //   - recordKey finds the latest [Record], which leads to the earlier ones and to their Mounts.
 //   - proxiedKey finds the [Proxied] of a request that rewritehttp.NewProxy has prepared.
 //   - forward.LoanKey finds the writer that a Mount or a [LoanContext] has lent to the proxies behind it.
+//   - destinationKey has the Destination that the client has sent with a COPY or MOVE.
 //   - trustKey is there if rewritehttp.TrustHTTPS has believed the request.
 //   - publicKindsKey has the [Kinds] of rewritehttp.Public. They are meant for the mounts around
 //     that handler, so a Mount inside it hides them.

@@ -29,13 +29,16 @@ func (rec *Record) Goal() (level Level) {
 type Mark struct {
 	Path, Origin Level
 	IsOfBackend  bool // it is a cookie from a backend's own header
+	// Segments is the beginning that mapping has given its path, or "". If a caller renames /shop/login, or a cookie, any
+	// value of that header below /shop has the same level for its path.
+	Segments string
 }
 
 // A Key is the part of a value by which its Mark is found: a cookie's name and Path, or a URL without its query and
 // fragment. A middleware may change the rest on the way, as by signing the cookie.
 type Key struct {
-	header, cookie, url string
-	isPathAlone         bool
+	header, cookie, url     string
+	isPathAlone, isSegments bool
 }
 
 // KeyOf returns the Key of a cookie, or of a URL in another header.
@@ -49,12 +52,18 @@ func KeyOf(header, value string) Key {
 
 // PathAlone returns a second Key for a URL, which stays the same if a middleware changes the scheme or the host.
 func (key Key) PathAlone() Key {
-	if before, rest, ok := strings.Cut(key.url, "//"); ok && !strings.Contains(before, "/") {
-		host, _, _ := strings.Cut(rest, "/")
-		key.url = rest[len(host):]
-	}
-	key.isPathAlone = true
+	key.url, key.isPathAlone = PathOf(key.url), true
 	return key
+}
+
+// PathOf returns the path of a URL, as it is written.
+func PathOf(url string) string {
+	url = WithoutTail(url)
+	if before, rest, ok := strings.Cut(url, "//"); ok && !strings.Contains(before, "/") {
+		host, _, _ := strings.Cut(rest, "/")
+		return rest[len(host):]
+	}
+	return url
 }
 
 // WithoutTail returns a URL without its query and fragment.
@@ -87,11 +96,13 @@ func CookieOf(value string) (c Cookie) {
 // A markTable has the marks of one request. It has a lock, because a handler behind http.TimeoutHandler may still
 // be mapping its header while an outer one reads the table.
 type markTable struct {
-	mu    sync.Mutex
-	marks map[Key]Mark
+	mu      sync.Mutex
+	marks   map[Key]Mark
+	longest int // the length of the longest Segments
 }
 
-// MarkOf returns what SetMark has stored for key, or else for its path alone. rec may be nil.
+// MarkOf returns what SetMark has stored for key, or else for its path alone, or else for segments with which that
+// begins. rec may be nil.
 func (rec *Record) MarkOf(key Key) Mark {
 	if first := rec.First(); first != nil {
 		if table := first.marks.Load(); table != nil {
@@ -100,6 +111,11 @@ func (rec *Record) MarkOf(key Key) Mark {
 			mark, ok := table.marks[key]
 			if !ok {
 				mark, ok = table.marks[key.PathAlone()]
+			}
+			for path, end := PathOf(key.url)+"/", table.longest; !ok && end > 0; end-- {
+				if end < len(path) && path[end] == '/' {
+					mark, ok = table.marks[Key{header: key.header, url: path[:end], isSegments: true}]
+				}
 			}
 			if ok {
 				return mark
@@ -129,4 +145,8 @@ func (rec *Record) SetMark(key Key, mark Mark) {
 	table.mu.Lock()
 	defer table.mu.Unlock()
 	table.marks[key] = mark
+	if mark.Segments != "" {
+		table.marks[Key{header: key.header, url: mark.Segments, isSegments: true}] = Mark{Path: mark.Path, Origin: Unmapped}
+		table.longest = max(table.longest, len(mark.Segments))
+	}
 }

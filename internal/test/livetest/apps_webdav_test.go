@@ -94,7 +94,6 @@ func TestAppsWebDAVStaysBelowThePathOfTheTarget(t *testing.T) {
 
 	target.Path = "/app"
 	proxy := rewritehttp.NewProxy(target)
-	proxy.Transport = mounttest.WebDAV(proxy.Transport)
 	withHost := rewrite.MustCompile([]rewrite.Rule{{Action: rewrite.TrimPathPrefix("/app")}, {Action: rewrite.SetHost(target.Host)}}, nil)
 	for path, front := range map[string]*httptest.Server{
 		"/app/plain.txt": httptest.NewServer(rewritehttp.Mount("/app", proxy)),
@@ -103,9 +102,23 @@ func TestAppsWebDAVStaysBelowThePathOfTheTarget(t *testing.T) {
 	} {
 		v := visit(t, front)
 		for _, outside := range []string{"/other/c.txt", "/app/../other/c.txt", "/app//../other/c.txt", "/app/..%2Fother/c.txt"} {
-			assert.Equal(t, http.StatusBadGateway, putAndMove(v, outside), outside)
+			assert.Equal(t, http.StatusBadRequest, putAndMove(v, outside), outside)
 		}
 		assert.Equal(t, http.StatusCreated, putAndMove(v, path))
 		assert.Equal(t, "text", v.get(path).body)
 	}
+}
+
+func TestAppsWebDAVStaysInTheFolderOfATenant(t *testing.T) {
+	target := startWebDAV(t)
+	direct := visit(t, httptest.NewServer(rewritehttp.NewProxy(target)))
+	tenant := visit(t, httptest.NewTLSServer(rewritehttp.NewProxy(target.JoinPath("app"))))
+	require.Equal(t, http.StatusCreated, direct.send("PUT", "/other/b.txt", nil, "theirs").status)
+	require.Equal(t, http.StatusCreated, tenant.send("PUT", "/a.txt", nil, "mine").status)
+	for _, to := range []string{tenant.origin + "/other/b.txt", "/other/b.txt", "/../other/b.txt", "other/b.txt"} {
+		assert.GreaterOrEqual(t, tenant.send("COPY", "/a.txt", fields{"Destination": to}, "").status, http.StatusBadRequest, to)
+	}
+	assert.Equal(t, "theirs", direct.get("/other/b.txt").body)
+	assert.Equal(t, http.StatusCreated, tenant.send("COPY", "/a.txt", fields{"Destination": tenant.origin + "/b.txt"}, "").status)
+	assert.Equal(t, "mine", direct.get("/app/b.txt").body)
 }

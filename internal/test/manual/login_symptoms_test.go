@@ -110,14 +110,14 @@ func TestRemedyForAnotherPortOfThePublicHost(t *testing.T) {
 }
 
 func TestAFurtherHeaderBehindAMiddlewareNeedsModifyResponse(t *testing.T) {
-	proxy := proxyToApp(func(w http.ResponseWriter, _ *http.Request) { w.Header().Set("HX-Redirect", "/login") })
+	proxy := proxyToApp(func(w http.ResponseWriter, _ *http.Request) { w.Header().Set("HX-Push-Url", "/login") })
 	trimming := rewritehttp.Middleware(programAt(rewrite.AfterLocation, rewrite.TrimPathPrefix("/en")), rewrite.AfterLocation, nil, proxy)
-	mounted := rewritehttp.Mount("/app", trimming, "HX-Redirect")
-	assert.Equal(t, "/app/login", get(mounted, "/app/en/cart").Header().Get("HX-Redirect"))
+	mounted := rewritehttp.Mount("/app", trimming, "HX-Push-Url")
+	assert.Equal(t, "/app/login", get(mounted, "/app/en/cart").Header().Get("HX-Push-Url"))
 
-	proxy.ModifyResponse = rewritehttp.ModifyResponse(nil, "HX-Redirect")
-	assert.Equal(t, "/app/en/login", get(mounted, "/app/en/cart").Header().Get("HX-Redirect"))
-	assert.Equal(t, "/en/login", get(trimming, "/en/cart").Header().Get("HX-Redirect"))
+	proxy.ModifyResponse = rewritehttp.ModifyResponse(nil, "HX-Push-Url")
+	assert.Equal(t, "/app/en/login", get(mounted, "/app/en/cart").Header().Get("HX-Push-Url"))
+	assert.Equal(t, "/en/login", get(trimming, "/en/cart").Header().Get("HX-Push-Url"))
 }
 
 func TestADomainIsKeptBehindAMiddlewareToo(t *testing.T) {

@@ -47,7 +47,7 @@ func TestRemedyForARuleThatMissesADoubleSlash(t *testing.T) {
 }
 
 func TestRemedyForFurtherHeaders(t *testing.T) {
-	for name, format := range map[string]string{"HX-Redirect": "%s/login", "Link": "<%s/2>; rel=next"} {
+	for name, format := range map[string]string{"HX-Push-Url": "%s/login", "Link": "<%s/2>; rel=help"} {
 		app := http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.Header().Set(name, fmt.Sprintf(format, "")) })
 		assert.Equal(t, fmt.Sprintf(format, ""), get(rewritehttp.Mount("/app", app), "/app/").Header().Get(name))
 		assert.Equal(t, fmt.Sprintf(format, "/app"), get(rewritehttp.Mount("/app", app, name), "/app/").Header().Get(name))

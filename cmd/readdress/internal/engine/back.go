@@ -9,6 +9,7 @@ import (
 
 	"github.com/readdress/readdress/internal/inspect/inrewrite"
 	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/rewrite/rewritehttp"
 	"github.com/readdress/readdress/route/ingress/site"
 )
 
@@ -59,7 +60,7 @@ func (a *Answer) back(i int, f Header) Back {
 
 	name := textproto.CanonicalMIMEHeaderKey(f.Name)
 	if name == "Link" {
-		b.Steps = append(b.Steps, "assuming that the proxy asks rewritehttp.ModifyResponse to map Link, which is off by default except for URLs with the upstream's address")
+		b.Steps = append(b.Steps, "assuming that the proxy asks rewritehttp.ModifyResponse to map Link, which by default it does only for URLs with the upstream's address, and for the relations next, prev, first and last if their path lacks the prefix")
 	}
 	becomes, known := apply(inverse, f)
 	b.Becomes, b.Changed = becomes, becomes != f.Value
@@ -146,7 +147,7 @@ func quote(s string) string {
 
 // apply applies the method of v that is for a field.
 func apply(v rewrite.Inverse, f Header) (value string, known bool) {
-	switch textproto.CanonicalMIMEHeaderKey(f.Name) {
+	switch name := textproto.CanonicalMIMEHeaderKey(f.Name); name {
 	case "Location", "Content-Location":
 		value, _ = v.Location(f.Value)
 	case "Refresh":
@@ -155,6 +156,10 @@ func apply(v rewrite.Inverse, f Header) (value string, known bool) {
 		value, _ = v.SetCookie(f.Value)
 	case "Link":
 		value, _ = v.Link(f.Value)
+	case "Hx-Redirect", "Turbolinks-Location": // which keep a path that has the prefix
+		header := http.Header{name: {f.Value}}
+		rewritehttp.MapHeader(header, func() rewrite.Inverse { return v })
+		value = header.Get(name)
 	default:
 		return f.Value, false
 	}

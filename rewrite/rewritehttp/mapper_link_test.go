@@ -1,0 +1,95 @@
+package rewritehttp_test
+
+// The headers that are mapped only in part, and values that a caller edits after they have been mapped.
+
+import (
+	"net/http"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/rewrite/rewritehttp"
+)
+
+func sendingHeader(name string, values ...string) http.HandlerFunc {
+	return func(w http.ResponseWriter, _ *http.Request) {
+		for _, value := range values {
+			w.Header().Add(name, value)
+		}
+	}
+}
+
+func TestWhatAClientFollowsGetsEachPrefixOnce(t *testing.T) {
+	for _, c := range [][3]string{
+		{"Link", `</tags?after=b>; rel="next"`, `</team/desk/tags?after=b>; rel="next"`},
+		{"Link", `<http://shop.example/tags>;REL = "first prev", </a.css>; rel=preload`, `<http://shop.example/team/desk/tags>;REL = "first prev", </a.css>; rel=preload`},
+		{"Link", `</tags>; title="a, b"; rel=Last`, `</team/desk/tags>; title="a, b"; rel=Last`},
+		{"Link", `</team/members?from=/desk/>; rel=next`, `</team/desk/team/members?from=/desk/>; rel=next`},
+		{"Link", `</desktop>; rel=next`, `</team/desk/desktop>; rel=next`},
+		{"Link", `</tags>; rel=next, </desk/tags>; rel=next`, `</team/desk/tags>; rel=next, </team/desk/tags>; rel=next`},
+		{"Link", `</tags>; rel=next, </desk/tags>; rel=help`, `</team/desk/tags>; rel=next, </desk/tags>; rel=help`},
+		{"Link", `</team/desk/tags>; rel=next`, ""},
+		{"Link", `</acme/team/d%65sk>; rel=next`, ""},
+		{"Link", `<?page=2>; rel=next, <https://other.example/2>; rel=next`, ""},
+		{"Link", `</next>; title="; rel=next"; rel=canonical, </b>; rel=next-archive, </c>; rel=help; rel=next`, ""},
+		{"HX-Redirect", "/home", "/team/desk/home"},
+		{"HX-Redirect", "/team/desk/home", ""},
+		{"Turbolinks-Location", "http://shop.example/home", "http://shop.example/team/desk/home"},
+	} {
+		name, want, app := c[0], c[2], sendingHeader(c[0], c[1])
+		if want == "" {
+			want = c[1]
+		}
+		for _, inner := range []http.Handler{app, newProxy("http://web", app)} {
+			assert.Equal(t, want, headerOf(rewritehttp.Mount("/team", rewritehttp.Mount("/desk", inner)), read(t, "GET /team/desk/a"), name))
+			assert.Equal(t, c[1], headerOf(rewritehttp.Mount("/team", rewritehttp.Mount("/desk", rewritehttp.Public(inner))), read(t, "GET /team/desk/a"), name))
+		}
+	}
+}
+
+func TestAValueThatIsEditedAfterMappingKeepsOnePrefix(t *testing.T) {
+	for _, c := range []struct{ target, name, sent, old, edit, want string }{
+		{"http://web", "Location", "/login", "login", "signin", "/shop/en/signin"},
+		{"http://web/v2", "Location", "http://web/v2/a/login?x=1", "a/login", "b", "http://shop.example/shop/en/b?x=1"},
+		{"http://web", "Location", "/en/a", "/a", "/b", "/shop/en/en/b"},
+		{"http://web", "Set-Cookie", "id=1; Path=/", "id", "own_id", "own_id=1; Path=/shop/en"},
+		{"http://web", "Refresh", "5; url=/login", "login", "signin", "5; url=/shop/en/signin"},
+
+		// These are the caller's own values.
+		{"http://web", "Location", "/login", "/en/login", "/signin", "/shop/en/signin"},
+		{"http://web", "Location", "/login", "/en/login", "/english", "/shop/en/english"},
+		{"http://web", "Location", "/en/a", "/en/en/a", "/en/b", "/shop/en/en/b"},
+	} {
+		proxy := newProxy(c.target, sendingHeader(c.name, c.sent))
+		mapBack := proxy.ModifyResponse
+		proxy.ModifyResponse = func(res *http.Response) error {
+			err := mapBack(res)
+			res.Header.Set(c.name, strings.Replace(res.Header.Get(c.name), c.old, c.edit, 1))
+			return err
+		}
+		assert.Equal(t, c.want, headerOf(rewritehttp.Mount("/shop", rewritehttp.Mount("/en", proxy)), read(t, "GET /shop/en/cart"), c.name), c)
+	}
+}
+
+func TestARedirectThatAnOuterRuleWouldLeadElsewhereGets502(t *testing.T) {
+	adding, shortLink := rewrite.AddPathPrefix("/store"), rewrite.RewriteURL("/go/{id}", "/store/{id}")
+	for _, c := range []struct {
+		outer          rewrite.Action
+		location, want string
+	}{
+		{adding, "http://web/login", "502"},
+		{adding, "http://web/store/login", "302 http://shop.example/login"},
+		{adding, "//web/login#top", "502"},
+		{adding, "/login", "302 /login"},
+		{adding, "https://pay.example/login", "302 https://pay.example/login"},
+		{shortLink, "http://web/login", "302 http://shop.example/login"},
+	} {
+		proxy := newProxy("http://web", http.RedirectHandler(c.location, http.StatusFound).ServeHTTP)
+		once := rewritehttp.Handler(nil, nil, proxy)
+		for _, inner := range []http.Handler{once, rewritehttp.Handler(rules(rewrite.AddQuery("via", "edge")), nil, once)} {
+			assert.Equal(t, c.want, outcome(rewritehttp.Handler(rules(c.outer), nil, inner), read(t, "GET /go/7")), c)
+		}
+	}
+}
