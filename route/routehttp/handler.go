@@ -94,9 +94,8 @@ type Options struct {
 // caller's request. [RouteWithPattern] describes the values. If a route has several methods, Pattern
 // names that of the request.
 //
-// Replacing a value of an outer router does not change it outside a mount, unless it is empty. Other
-// values are written to a map that all shallow copies of the request share, so put an [http.TimeoutHandler]
-// around the outermost router or the innermost handler, and not between two routers.
+// If the request has path values already, it gets its own copy of them first. So the new ones do not show in
+// a request of which it is a shallow copy, as outside a mount or an [http.TimeoutHandler].
 //
 // The request is copied only if cleaning changes its URL. When the route's handler returns or panics,
 // the caller's request then gets the Pattern of the copy, and the copy's uploaded files are removed.

@@ -77,6 +77,7 @@ func TestUploadsOfACopyAreRemovedAfterAPanic(t *testing.T) {
 	}
 }
 
+// The rows with path values also fail if net/http renames the private fields in valueFields.
 func TestAllocsOfAHandler(t *testing.T) {
 	routes := on("GET shop.example/a/b", "/static/", "/dir/{$}", "/u/{a}/{b}.json", "/@me", "/")
 	for i := range routes {
@@ -126,15 +127,28 @@ func TestHostWithOnlyAPortIsRefused(t *testing.T) {
 	assert.Equal(t, http.StatusBadRequest, w.Code)
 }
 
-// This is why NewHandler's comment advises against a TimeoutHandler between two routers.
-func TestNestedRoutersShareTheirPathValues(t *testing.T) {
-	inner, err := routehttp.NewHandler(nil, routehttp.On("/acme/{id}", http.NotFoundHandler()))
-	require.NoError(t, err)
-	outer, err := routehttp.NewHandler(nil, routehttp.On("/{tenant}/", http.TimeoutHandler(inner, time.Hour, "")))
-	require.NoError(t, err)
-	r := httptest.NewRequest("GET", "/acme/7", nil)
-	outer.ServeHTTP(httptest.NewRecorder(), r)
-	assert.Equal(t, "7", r.PathValue("id"))
+func TestARouterWritesNoValueToTheOriginalOfACopy(t *testing.T) {
+	var inside string
+	show := http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { inside = r.PathValue("tenant") + " " + r.PathValue("id") })
+	for _, pattern := range []string{"/acme/{id}", "/{a}c{b}/{id}"} {
+		router, err := routehttp.NewHandler(nil, routehttp.On(pattern, show))
+		require.NoError(t, err)
+		inner := http.TimeoutHandler(router, time.Hour, "")
+		outer, err := routehttp.NewHandler(nil, routehttp.On("/{tenant}/", inner))
+		require.NoError(t, err)
+		mux := http.NewServeMux()
+		mux.Handle("/{tenant}/", inner)
+		middleware := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			r.SetPathValue("tenant", "acme")
+			inner.ServeHTTP(w, r)
+		})
+		for _, h := range []http.Handler{outer, mux, middleware} {
+			r := httptest.NewRequest("GET", "/acme/7", nil)
+			h.ServeHTTP(httptest.NewRecorder(), r)
+			assert.Equal(t, "acme 7", inside)
+			assert.Equal(t, "acme ", r.PathValue("tenant")+" "+r.PathValue("id"))
+		}
+	}
 }
 
 func TestAnInnerRouteLeavesTheValuesOutsideItsMountAlone(t *testing.T) {

@@ -48,6 +48,7 @@ func hasSameSegments(r *http.Request, path string) bool {
 
 // setPathValues gives r its values. The template has matched a path for which hasSameSegments is true.
 func (l layout) setPathValues(r *http.Request) {
+	unshareValues(r)
 	rest := r.URL.Path
 	for _, p := range l {
 		rest = rest[p.before:]
@@ -55,7 +56,7 @@ func (l layout) setPathValues(r *http.Request) {
 		if end < 0 || p.isRest {
 			end = len(rest)
 		}
-		setPathValue(r, p.name, rest[:end-p.after])
+		r.SetPathValue(p.name, rest[:end-p.after])
 		rest = rest[end:]
 	}
 }
