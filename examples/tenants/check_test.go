@@ -7,12 +7,14 @@ import (
 	"maps"
 	"net/http"
 	"net/http/httptest"
+	"regexp"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/redirect"
 	"github.com/readdress/readdress/rewrite/redirect/redirecthttp"
@@ -61,6 +63,35 @@ func TestTheCheckOfTenantsSeesEveryField(t *testing.T) {
 		}
 		for _, ordinary := range []string{`(?i)^/(?P<id>\d+)/[^/]+\.php$`, `(?:^|&)p=\x41`, "/users/{id}", "/caf%C3%A9", "/$1/${id}", `/{0}(/app)?/api`} {
 			assert.NoError(t, check(t, "- "+fmt.Sprintf(item, ordinary)), "%s in %s", ordinary, item)
+		}
+	}
+}
+
+func TestATenantsRulesStayInItsFolder(t *testing.T) {
+	forward := "- {hook: Forward, action: {replacePathPrefix: [/t/acme, /t/globex]}}"
+	assert.ErrorContains(t, checkFile[rewrite.Rule](t, forward), "use the hook AfterLocation")
+	assert.NoError(t, checkFile[rewrite.Rule](t, strings.Replace(forward, "Forward", "AfterLocation", 1)))
+	assert.NoError(t, checkFile[rewrite.Rule](t, `[action: {rewritePath: ['^/a\..*', /Forward/.well-known]}, action: {rewriteURL: ['/a/{p...}', '/{p...}']}]`))
+
+	random, pieces := testseed.Rand(t, 1, 2), []string{".", ".", "..", "%2e", "%2E", "/", "%2F", "%5c", `\`, ";", "%3B", "$1", "${n}", "{n}", "a"}
+	decode := strings.NewReplacer("%2E", ".", "%2F", "/", "%5C", "/", `\`, "/", "%3B", ";")
+	parameters := regexp.MustCompile(`;[^/]*`)
+	for range 5000 {
+		text := "/"
+		for range 1 + random.IntN(5) {
+			text += pieces[random.IntN(len(pieces))]
+		}
+		for _, action := range []rewrite.Action{rewrite.AddPathPrefix(text), rewrite.RewritePath("^/(?P<n>[^x]*)", text), rewrite.RewritePathTemplate("/{n}x", text)} {
+			rules := []rewrite.Rule{{Action: action}}
+			program, err := rewrite.Compile(rules, nil)
+			if err != nil || checkTenant(rules) != nil {
+				continue
+			}
+			for _, path := range []string{"/x", "/.x", "/..x", "/;x"} {
+				u := rewrite.URL{Path: path}
+				_, _ = program.Apply(rewrite.AfterLocation, &u, nil) // a refusal leaves the path as it was
+				require.NotContains(t, parameters.ReplaceAllString(decode.Replace(strings.ToUpper(u.Path)), "")+"/", "/../", "%v on %s", action, path)
+			}
 		}
 	}
 }

@@ -17,8 +17,12 @@ var countedRepeat = regexp.MustCompile(`\{([1-9]|0[^}])`)
 
 var jsonString = regexp.MustCompile(`"(?:[^"\\]|\\.)*"`)
 
-// checkTenant refuses the decoded rules that would be costly to load. It does not see a field that is
-// unexported or tagged json:"-", so pass such a field separately.
+// A Forward rule sees the path of the proxy's target. A rule may also write a segment such as "..%2F" or "..;",
+// which some backends read as the parent folder.
+var leavesFolder = regexp.MustCompile(`"hook":"Forward"|(?i:[^.](\.|%2e){2}(["/\\;${]|%2f|%5c|%3b))`)
+
+// checkTenant refuses the decoded rules that would be costly to load, or that could lead out of the tenant's folder.
+// It does not see a field that is unexported or tagged json:"-", so pass such a field separately.
 func checkTenant(rules any) error {
 	text, err := json.Marshal(rules)
 	switch {
@@ -26,6 +30,8 @@ func checkTenant(rules any) error {
 		return fmt.Errorf("the rules take %d bytes as JSON: shorten them to 64 KiB", len(text))
 	case beyondASCII.Match(text):
 		return fmt.Errorf(`the rules contain %#q: write only ASCII, without \p, \P or \x{`, beyondASCII.Find(text))
+	case leavesFolder.Match(text):
+		return fmt.Errorf("the rules contain %#q: use the hook AfterLocation, and end no segment with two dots", leavesFolder.Find(text))
 	case countedRepeat.Match(text):
 		return fmt.Errorf("the rules contain %#q: write + in place of a counted repeat, and $1 in place of ${1}", countedRepeat.Find(text))
 	}
@@ -42,7 +48,10 @@ func checkTenant(rules any) error {
 // checkTenant before you load it. The check lowers the cost but does not make it small, so also follow
 // [the manual's advice].
 //
-// The check refuses all Unicode, also in targets, hosts and conditions, where it is harmless. Most of that
+// The check keeps a tenant below the path of your proxy's target, such as /t/acme. It refuses the hook Forward,
+// whose rules can replace that path, and two dots at the end of a segment. In an expression, write [^/][^/] for those.
+//
+// It refuses all Unicode, also in targets, hosts and conditions, where it is harmless. Most of that
 // can be written in ASCII:
 //
 //   - In a host, also that of a target, write Punycode, as in xn--bcher-kva.example for bücher.example.
