@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"maps"
 	"reflect"
 	"slices"
@@ -208,10 +209,18 @@ func (c *Config) UnmarshalYAML(unmarshal func(any) error) error {
 	if err != nil {
 		return err
 	}
-	if c.decodeGoNames(n, unmarshal) {
-		return nil
+	decode := c.UnmarshalJSON
+	type fields Config // without the method UnmarshalYAML
+	if len(n.Members) > 0 && n.Fits(reflect.TypeFor[fields](), yamlread.GoNames) {
+		var d decoder
+		d.checkNullsOfGoNames("", n)
+		if len(d.errs) > 0 {
+			decode = func([]byte) error { return d.errs } // so that the error gets its line
+		} else if c.decodeGoNames(unmarshal) {
+			return nil
+		}
 	}
-	err = n.Decode(reflect.TypeFor[configForm](), nil, c.UnmarshalJSON)
+	err = n.Decode(reflect.TypeFor[configForm](), nil, decode)
 	faults, _ := errors.AsType[Errors](err)
 	if located, ok := errors.AsType[*yamlread.Error](err); ok && len(faults) > 0 {
 		located.Named = faults[0].Path
@@ -231,12 +240,31 @@ type namedFields struct {
 	DefaultExportTo   []string
 }
 
-// decodeGoNames reads what a YAML library writes for a Config, by letting the library decode n. It reports false
-// and leaves c alone if that fails, if n has no keys, or if a key is not the name of a Go field in lower case.
-func (c *Config) decodeGoNames(n *yamlread.Node, unmarshal func(any) error) (ok bool) {
+// checkNullsOfGoNames reports the nulls at or below n that would reveal services. It accepts a namespaceselector,
+// because a library writes null for the zero MatchRule.
+func (d *decoder) checkNullsOfGoNames(path string, n *yamlread.Node) {
+	for i, item := range n.Items {
+		d.checkNullsOfGoNames(fmt.Sprintf("%s[%d]", path, i), item)
+	}
+	isFilled := func(m yamlread.Member) bool { return m.Value != nil && len(m.Value.Items)+len(m.Value.Members) > 0 }
+	wants := map[string]string{"visibility": wantLevel, "matchingrules": wantRules}
+	if !slices.ContainsFunc(n.Members, isFilled) {
+		wants["matchlabels"], wants["matchexpressions"] = wantCondition, wantCondition
+	}
+	for _, m := range n.Members {
+		if m.Value == nil && wants[m.Name] != "" {
+			d.reportNull(joinPath(path, m.Name), "value", wants[m.Name])
+		} else if slices.Contains([]string{"policies", "matchingrules", "namespaceselector"}, m.Name) && m.Value != nil {
+			d.checkNullsOfGoNames(joinPath(path, m.Name), m.Value)
+		}
+	}
+}
+
+// decodeGoNames reads what a YAML library writes for a Config, whose keys are the names of the Go fields in lower case.
+// It lets the library decode that. If that fails, it reports false and leaves c alone.
+func (c *Config) decodeGoNames(unmarshal func(any) error) (ok bool) {
 	var read namedFields
-	type fields Config // without the method UnmarshalYAML
-	if len(n.Members) == 0 || !n.Fits(reflect.TypeFor[fields](), yamlread.GoNames) || unmarshal(&read) != nil {
+	if unmarshal(&read) != nil {
 		return false
 	}
 	m := message{namesDefault: read.DefaultVisibility != nil, namesSidecars: read.ApplyToSidecars != nil, namesPolicies: read.Policies != nil}

@@ -42,7 +42,8 @@ import (
 //     defaultExportTo, which is only the name of the Go field.
 //
 // A null is an error if it leaves a policy without rules, or a selector empty, because that would match every
-// namespace. A defaultServiceExportTo that is null restricts nothing. YAML libraries read an unquoted ~ as null,
+// namespace. It is also one for a policy's visibility, and for a namespaceSelector in a policy that hides services.
+// A defaultServiceExportTo that is null restricts nothing. YAML libraries read an unquoted ~ as null,
 // so read YAML with package rewriteyaml, which refuses that.
 //
 // Other Kubernetes objects are errors. So are Istio's ConfigMap without its kind, as
@@ -320,13 +321,29 @@ func (d *decoder) message(path string, v jsonread.Value) *message {
 	return c
 }
 
+// What to write in place of a null that would reveal services.
+const (
+	wantLevel     = "NONE, NAMESPACE or PUBLIC, since a policy without a visibility is PUBLIC"
+	wantRules     = "a condition, as in [{namespaceSelector: {matchLabels: {team: a}}}], since a policy without one matches every namespace"
+	wantCondition = "a condition on a label, since a selector without one matches every namespace"
+)
+
 func (d *decoder) policy(path string, v jsonread.Value) (p Policy) {
+	var rules jsonread.Value
+	var rulesAt string
 	d.object(path, v, fields{
 		{"visibility", func(at string, v jsonread.Value) { p.Visibility = d.level(at, v) }},
-		{"matchingRules", func(at string, v jsonread.Value) { p.MatchingRules = readList(d, at, v, wantRule, d.rule) }},
+		{"matchingRules", func(at string, v jsonread.Value) {
+			p.MatchingRules, rules, rulesAt = readList(d, at, v, wantRule, d.rule), v, at
+		}},
 	})
+	d.checkNotNull(path, v, wantLevel, "visibility")
 	if len(p.MatchingRules) == 0 {
-		d.checkNotNull(path, v, "a condition, as in [{namespaceSelector: {matchLabels: {team: a}}}], since a policy without one matches every namespace", "matchingRules")
+		d.checkNotNull(path, v, wantRules, "matchingRules")
+	} else if p.Visibility == None || p.Visibility == Namespace {
+		for i, rule := range rules.Items() {
+			d.checkNotNull(fmt.Sprintf("%s[%d]", rulesAt, i), rule, "a selector, as in {matchLabels: {team: a}}, since the policy hides nothing otherwise", "namespaceSelector")
+		}
 	}
 	return p
 }
@@ -356,7 +373,7 @@ func (d *decoder) selector(path string, v jsonread.Value) *LabelSelector {
 		}},
 	})
 	if len(s.MatchLabels)+len(s.MatchExpressions) == 0 {
-		d.checkNotNull(path, v, "a condition on a label, since a selector without one matches every namespace", "matchLabels", "matchExpressions")
+		d.checkNotNull(path, v, wantCondition, "matchLabels", "matchExpressions")
 	}
 	return s
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"go.yaml.in/yaml/v3"
 
+	"github.com/readdress/readdress/rewrite/rewriteyaml"
 	"github.com/readdress/readdress/visibility"
 )
 
@@ -111,5 +112,27 @@ func TestANullThatLeavesNoConditionIsRefused(t *testing.T) {
 		assert.ErrorContains(t, err, path+": the value is null: write a condition")
 		require.Len(t, warnings, 1)
 		assert.Equal(t, visibility.NullValue, warnings[0].Code)
+	}
+}
+
+func TestANullThatWouldPublishServicesIsRefused(t *testing.T) {
+	for policy, want := range map[string]string{
+		"{visibility: PUBLIC, matchingrules: null}":                                                           "policies[0].matchingrules: the value is null: write a condition",
+		"{visibility: PUBLIC, matchingrules: [namespaceselector: {matchlabels: null, matchexpressions: []}]}": "namespaceselector.matchlabels: the value is null",
+		"{visibility: null, matchingrules: []}":                                                               "policies[0].visibility: the value is null: write NONE, NAMESPACE or PUBLIC",
+		"{visibility: null, matchingRules: []}":                                                               "policies[0].visibility: the value is null: write NONE, NAMESPACE or PUBLIC",
+		"{matchingRules: [namespaceSelector: null], visibility: NONE}":                                        "policies[0].matchingRules[0].namespaceSelector: the value is null: write a selector",
+		"{visibility: NAMESPACE, matchingRules: [namespace_selector: null]}":                                  "namespace_selector: the value is null",
+
+		"{visibility: PUBLIC, matchingRules: [namespaceSelector: null]}":                                                 "",
+		"{visibility: NONE, matchingrules: [namespaceselector: null]}":                                                   "",
+		"{visibility: NONE, matchingrules: [namespaceselector: {matchlabels: {visibility: a}, matchexpressions: null}]}": "",
+	} {
+		err := rewriteyaml.Unmarshal([]byte("policies:\n- "+policy), new(visibility.Config))
+		if want == "" {
+			assert.NoError(t, err, policy)
+		} else if assert.ErrorContains(t, err, want, policy) {
+			assert.ErrorContains(t, err, "line 2", policy)
+		}
 	}
 }

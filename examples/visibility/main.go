@@ -11,6 +11,9 @@
 // the configuration, and then take their objects from -f or the demo. One that
 // has no configuration takes that of -f, but never that of the demo.
 //
+// Only sidecars and gateways obey exportTo, so a file in which that restricts an
+// entry is refused unless -data-plane says whose view is meant.
+//
 // Sidecar objects and discoverySelectors are not applied. If a file has any, a
 // note on standard error says so. There is also a note for a configuration of
 // an unknown kind, and for a group or kind in the wrong letter case. Istio reads
@@ -69,8 +72,8 @@ func main() {
 func run(args []string, stdout, stderr io.Writer) error {
 	flags := newFlags("visibility", stderr)
 	file := flags.String("f", "", "read manifests from `file` (default: an embedded demo)")
-	opts := visibility.IndexOptions{DataPlane: visibility.Ambient}
-	flags.Func("data-plane", "data `plane`: ambient, envoy or gateway (default ambient)", func(s string) (err error) {
+	var opts visibility.IndexOptions
+	flags.Func("data-plane", "data `plane`: ambient, envoy or gateway (needed if an exportTo restricts an entry)", func(s string) (err error) {
 		opts.DataPlane, err = parsePlane(s)
 		return err
 	})
@@ -89,6 +92,9 @@ func run(args []string, stdout, stderr io.Writer) error {
 	m, err := read(cmp.Or(*file, "demo.yaml"), *file == "")
 	if err != nil {
 		return err
+	}
+	if m.isEmpty && command != "diff" {
+		return fmt.Errorf("%s: the file has no objects: save the mesh's manifests in it, or leave out -f for the demo", m.file)
 	}
 	m.noteIgnored(stderr)
 	switch command {

@@ -49,7 +49,7 @@ func TestManifests(t *testing.T) {
 		name, manifest, args string
 		want                 string // a part of what is printed
 	}{
-		{"nothing", "", "services", "NAMESPACE"},
+		{"no entries", "{kind: Namespace, metadata: {name: a}}", "services", "NAMESPACE"},
 		{"no configuration", entry, "explain x.net c", "x.net from c: ServiceEntry a/x, by x.net (canonical; PUBLIC by default)"},
 		{"a Sidecar", "kind: Sidecar\nmetadata: {name: s, namespace: c}\n" + entry, "explain x.net c", "Sidecar c/s is not taken into account"},
 		{"sidecars", entry, "-data-plane envoy explain x.net c", "absent, so the query is forwarded upstream (export-to)"},
@@ -97,13 +97,36 @@ func TestManifests(t *testing.T) {
 			t.Chdir(t.TempDir())
 			writeFile(t, "m.yaml", tt.manifest)
 			var out bytes.Buffer
-			if err := run(append([]string{"-f", "m.yaml"}, strings.Fields(tt.args)...), &out, &out); err != nil {
+			if err := run(append([]string{"-f", "m.yaml", "-data-plane", "ambient"}, strings.Fields(tt.args)...), &out, &out); err != nil {
 				t.Fatal(err)
 			}
 			if !strings.Contains(out.String(), tt.want) {
 				t.Errorf("got\n%swant %s in it", &out, tt.want)
 			}
 		})
+	}
+}
+
+func TestAFileWhoseAnswerIsInDoubtIsRefused(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const entry = "kind: ServiceEntry\nmetadata: {name: x, namespace: a}\nspec: {hosts: [x.net], exportTo: [%s]}\n"
+	writeFile(t, "private.yaml", fmt.Sprintf(entry, "."))
+	writeFile(t, "public.yaml", fmt.Sprintf(entry, "'*'"))
+	writeFile(t, "default.yaml", "defaultServiceExportTo: [.]\n---\n"+fmt.Sprintf(entry, ""))
+	writeFile(t, "empty.yaml", "# nothing yet\n")
+	for args, want := range map[string]string{
+		"-f private.yaml explain x.net b":           "private.yaml:1:1: ServiceEntry a/x is restricted by exportTo or its default, which only some proxies obey: pass -data-plane",
+		"-f default.yaml services":                  "pass -data-plane",
+		"diff public.yaml private.yaml":             "pass -data-plane",
+		"-f empty.yaml who":                         "empty.yaml: the file has no objects",
+		"-f public.yaml who":                        "<nil>",
+		"-f private.yaml -data-plane envoy who":     "<nil>",
+		"-f empty.yaml diff empty.yaml public.yaml": "<nil>",
+	} {
+		var out bytes.Buffer
+		if got := fmt.Sprint(run(strings.Fields(args), &out, &out)); !strings.Contains(got, want) {
+			t.Errorf("%s: got %s, want %s", args, got, want)
+		}
 	}
 }
 

@@ -25,6 +25,7 @@ import (
 // A manifest is what a file says: how visibility is configured, and for what.
 type manifest struct {
 	file       string
+	isEmpty    bool
 	configured manifests.Position // of the configuration, which may be one of nothing; zero: there is none
 	config     *visibility.Config
 	exportTo   []string // of what has none, if visibility is not configured
@@ -50,7 +51,7 @@ func read(file string, embedded bool) (*manifest, error) {
 	if err != nil {
 		return nil, err
 	}
-	m := &manifest{file: file, namespaces: make(map[string]map[string]string)}
+	m := &manifest{file: file, isEmpty: len(objects) == 0, namespaces: make(map[string]map[string]string)}
 	for _, o := range objects {
 		if err := m.add(o); err != nil {
 			return nil, err
@@ -358,6 +359,12 @@ func (m *manifest) index(opts *visibility.IndexOptions, stderr io.Writer) (*visi
 			for _, fault := range faults {
 				fmt.Fprintf(stderr, "%v: warning: Istio refuses %v: %s: %v\n", m.places[i], e.Ref, fault.Path, fault.Err)
 			}
+		}
+	}
+	for i, e := range m.entries {
+		if opts.DataPlane == 0 && !resolver.Scope(visibility.Public, e.Namespace, e.ExportTo).Everyone() {
+			return nil, fmt.Errorf("%v: %v is restricted by exportTo or its default, which only some proxies obey: pass -data-plane "+
+				"with envoy for sidecars, with gateway for gateways, or with ambient for ztunnel, which ignores it", m.places[i], e.Ref)
 		}
 	}
 	x, err := visibility.NewIndex(resolver, m.namespaces, m.entries, opts)
