@@ -140,7 +140,7 @@ func TestRepository(t *testing.T) {
 		"Service with a suffix":    {renamed("web-green"), unrendered, "kubectl kustomize a", false},
 		"other Service":            {renamed("shop"), "error unknown-service", "", false},
 		"typo beside images":       {tree{"a/kustomization.yaml": "resources: [s.yaml]\nimages: [a]", "a/s.yaml": service, "i.yaml": renamed("webb")["i.yaml"]}, "error unknown-service", "", false},
-		"unlisted route":           {tree{"a/kustomization.yaml": "resources: []", "a/i.yaml": apiIngress}, unrendered, "which has a route", false},
+		"unlisted route":           {tree{"a/kustomization.yaml": "resources: []", "a/i.yaml": apiIngress}, unrendered, "with its Ingress", false},
 		"host of an overlay":       {overlay("api"), unrendered, "kubectl kustomize o", true},
 		"kustomize variable":       {tree{"kustomization.yaml": "resources: [a.yaml]\nvars: [{name: A}]", "a.yaml": edited(apiIngress, "shop.example", "$(A)")}, unrendered, "", true},
 		"variable listener":        {tree{"a.yaml": apiRoute, "b.yaml": gateway}, unrendered, "flux envsubst", false},
@@ -184,7 +184,7 @@ func TestRoutesThatAKustomizationContradictsAreStillCheckedWithAWarning(t *testi
 	for _, command := range []string{"diff a a", "convert -to httproute -verify a", "explain -f a https://shop.example/api"} {
 		exit, out := runInProcess(command)
 		assert.Equal(t, exitOK, exit, out)
-		assert.Contains(t, out, "a/i.yaml, which has a", command)
+		assert.Contains(t, out, "a/i.yaml with its Ingress", command)
 	}
 }
 

@@ -55,7 +55,8 @@
 // directory, or sets a namespace, a prefix, a suffix, labels without fields, images, replicas,
 // or Secret generators and their options. With any other field, or a resource outside the
 // directory, it may change routes and guards. That is a warning with Survey, and otherwise an error.
-// The same holds if it leaves out a route, or gives one another namespace or name, even as an overlay.
+// The same holds if it leaves out a route, an IngressRoute, a Gateway, a ReferenceGrant or a BackendTLSPolicy,
+// or gives one another namespace or name, even as an overlay.
 //
 // # Limits
 //

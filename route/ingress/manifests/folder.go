@@ -55,7 +55,7 @@ func (f *folder) readAll() error {
 		if isPatch || slices.Contains(kustomizationNames, path.Base(file)) || f.addToChart(file) {
 			continue
 		}
-		firstOfFile, firstRoute := len(s.Problems), len(s.routeNamespaces)
+		firstOfFile, firstFollowed := len(s.Problems), len(s.followed)
 		err := f.read(file)
 		if other, ok := errors.AsType[*notManifestError](err); ok { // such as package.json
 			errNoInput = other.err
@@ -68,7 +68,7 @@ func (f *folder) readAll() error {
 		} else { // a manifest
 			foundInput = true
 			f.noteUnlisted(file)
-			f.noteRoutes(file, s.routeNamespaces[firstRoute:])
+			f.noteContradictions(file, s.followed[firstFollowed:])
 			f.excuseData(file, s.Problems[firstOfFile:])
 		}
 		if slices.ContainsFunc(s.byFile[f.show(file)], func(o *surveyed) bool { return o.Ref.Name != "" }) {

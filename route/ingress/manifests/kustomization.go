@@ -25,7 +25,7 @@ type departure int
 const (
 	plain    departure = iota // not at all: it lists exactly the manifests and kustomizations below it
 	mild                      // it may choose among the files or rename their objects, but adds no route and no guard
-	contrary                  // it is mild, but leaves out, moves or renames a route, so the files do not say what is served
+	contrary                  // it is mild, but leaves out, moves or renames an object that isFollowed, so the files do not say what is served
 	opaque                    // in any way
 )
 
@@ -171,22 +171,28 @@ func (f *folder) noteUnlisted(name string) {
 	}
 }
 
-// noteRoutes marks the kustomizations that contradict the routes of a file, whose namespaces it gets.
-func (f *folder) noteRoutes(file string, namespaces []string) {
-	for _, namespace := range namespaces {
-		if omitted := f.follow(file, namespace); omitted != "" {
-			f.owner(omitted).depart(contrary, nil, "does not list "+shellWord(f.show(omitted))+", which has a route")
+// isFollowed reports whether an object decides what is served, or to whom. Other groups have a Gateway too.
+func isFollowed(ref ingress.ObjectRef) bool {
+	return slices.Contains(routeKinds, ref.Kind) || ref.Kind == "IngressRoute" ||
+		isKnown(ref) && slices.Contains([]string{"Gateway", "ReferenceGrant", "BackendTLSPolicy"}, ref.Kind)
+}
+
+// noteContradictions marks the kustomizations that contradict such objects of a file.
+func (f *folder) noteContradictions(file string, refs []ingress.ObjectRef) {
+	for _, ref := range refs {
+		if omitted := f.follow(file, ref.Kind, ref.Namespace); omitted != "" {
+			f.owner(omitted).depart(contrary, nil, "does not list "+shellWord(f.show(omitted))+" with its "+ref.Kind)
 		}
 	}
 }
 
-// follow takes a file or a directory with a route in namespace through every kustomization that lists it, and marks
-// those that move or rename the route. If the route is not deployed, it returns the path that its owner leaves out.
-func (f *folder) follow(name, namespace string) (omitted string) {
+// follow takes a file or a directory with an object in namespace through every kustomization that lists it, and marks
+// those that move or rename the object. If that is not deployed, it returns the path that its owner leaves out.
+func (f *folder) follow(name, kind, namespace string) (omitted string) {
 	if known, isKnown := f.followed[name]; isKnown && (known.namespace == namespace || known.namespace == "") {
 		return known.omitted
 	} else if isKnown {
-		namespace = "" // routes in two namespaces contradict any, so no third visit is needed
+		namespace = "" // objects in two namespaces contradict any, so no third visit is needed
 	}
 	if f.owner(name) != nil {
 		omitted = name
@@ -194,11 +200,11 @@ func (f *folder) follow(name, namespace string) (omitted string) {
 	put(&f.followed, name, visit{namespace, omitted}) // which ends a cycle of kustomizations
 	for _, k := range f.listers[name] {
 		if to := k.renamers["namespace"]; to != nil && to.Text() != namespace {
-			k.depart(contrary, to, "moves a route to another namespace")
+			k.depart(contrary, to, "moves its "+kind+" to another namespace")
 		} else if k.affix() != nil {
-			k.depart(contrary, k.affix(), "renames a route")
+			k.depart(contrary, k.affix(), "renames its "+kind)
 		}
-		if above := f.follow(k.dir, namespace); omitted != "" {
+		if above := f.follow(k.dir, kind, namespace); omitted != "" {
 			omitted = above
 		}
 	}

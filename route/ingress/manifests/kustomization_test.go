@@ -102,14 +102,19 @@ func TestAKustomizationThatContradictsARouteGetsItsFolderRefused(t *testing.T) {
 		{"", base + "namespace: sales\nnamePrefix: ''", over + "images: [{name: a}]", above + "namespace: sales", ""},
 		{"resources: [base]", base, over, "resources: []\nnamespace: other", ""},
 		{"resources: [top]", base, over, above, ""},
-		{"", "images: [a]\nresources: []", over, above, "base/kustomization.yaml:1:1: the kustomization does not list base/route.yaml, which has a route"},
-		{"resources: [top]", base, over, "resources: []", "kustomization.yaml:1:1: the kustomization does not list prod, which has a route"},
-		{"", base + "namespace: other", over, above, "base/kustomization.yaml:2:12: the kustomization moves a route to another namespace"},
-		{"", base, over, above + "Namespace: other", "top/kustomization.yaml:2:12: the kustomization moves a route to another namespace"},
-		{"", base, over + "namePrefix: a-", above, "prod/kustomization.yaml:2:13: the kustomization renames a route"},
-		{"", base, "resources: [../base, ../top]", above + "nameSuffix: -a", "top/kustomization.yaml:2:13: the kustomization renames a route"},
+		{"", "images: [a]\nresources: []", over, above, "base/kustomization.yaml:1:1: the kustomization does not list base/route.yaml with its KIND"},
+		{"resources: [top]", base, over, "resources: []", "kustomization.yaml:1:1: the kustomization does not list prod with its KIND"},
+		{"", base + "namespace: other", over, above, "base/kustomization.yaml:2:12: the kustomization moves its KIND to another namespace"},
+		{"", base, over, above + "Namespace: other", "top/kustomization.yaml:2:12: the kustomization moves its KIND to another namespace"},
+		{"", base, over + "namePrefix: a-", above, "prod/kustomization.yaml:2:13: the kustomization renames its KIND"},
+		{"", base, "resources: [../base, ../top]", above + "nameSuffix: -a", "top/kustomization.yaml:2:13: the kustomization renames its KIND"},
 	} {
-		for _, kind := range []string{"networking.k8s.io/v1, kind: Ingress", "gateway.networking.k8s.io/v1, kind: HTTPRoute", "projectcontour.io/v1, kind: HTTPProxy"} {
+		for _, kind := range []string{
+			"networking.k8s.io/v1, kind: Ingress", "gateway.networking.k8s.io/v1, kind: HTTPRoute", "projectcontour.io/v1, kind: HTTPProxy",
+			"traefik.io/v1alpha1, kind: IngressRoute", "gateway.networking.k8s.io/v1, kind: Gateway",
+			"gateway.networking.k8s.io/v1beta1, kind: ReferenceGrant", "gateway.networking.k8s.io/v1, kind: BackendTLSPolicy",
+		} {
+			_, name, _ := strings.Cut(kind, "kind: ")
 			fsys := fstest.MapFS{"base/route.yaml": {Data: []byte("{apiVersion: " + kind + ", metadata: {name: a, namespace: sales}, spec: {}}")}}
 			for dir, text := range map[string]string{"": tt.root, "base/": tt.base, "prod/": tt.prod, "top/": tt.top} {
 				if text != "" {
@@ -125,10 +130,17 @@ func TestAKustomizationThatContradictsARouteGetsItsFolderRefused(t *testing.T) {
 			if err := new(manifests.Set).ReadFS(fsys, "."); tt.want == "" {
 				assert.NoError(t, err, tt)
 			} else {
-				assert.ErrorContains(t, err, tt.want, tt)
+				assert.ErrorContains(t, err, strings.Replace(tt.want, "KIND", name, 1), tt)
 			}
 		}
 	}
+}
+
+func TestAKustomizationMayLeaveOutTheGatewayOfAnotherGroup(t *testing.T) {
+	assert.NoError(t, new(manifests.Set).ReadFS(fstest.MapFS{
+		"mesh.yaml":          {Data: []byte("{apiVersion: networking.istio.io/v1, kind: Gateway, metadata: {name: a}}")},
+		"kustomization.yaml": {Data: []byte("resources: []")},
+	}, "."))
 }
 
 func TestEveryRouteOfAKustomizationCounts(t *testing.T) {
@@ -142,6 +154,6 @@ func TestEveryRouteOfAKustomizationCounts(t *testing.T) {
 			"b/kustomization.yaml": {Data: []byte("resources: [route.yaml]")},
 			"c/kustomization.yaml": {Data: []byte("resources: [../b]\nnamespace: prod")},
 		}, ".")
-		assert.ErrorContains(t, err, "moves a route", routes)
+		assert.ErrorContains(t, err, "moves its Ingress", routes)
 	}
 }

@@ -42,19 +42,19 @@ type Set struct {
 	Survey bool
 
 	surveyState
-	objects         []*Object                     // that are usable
-	byRef           map[ingress.ObjectRef]*Object // by identity, including rejected ones
-	namespaced      map[ingress.ObjectRef]*Object // the cluster-wide objects that have a namespace, by identity without it
-	paths           map[string]bool               // real paths of the files that ReadPath has added
-	defaultTLS      ingress.ObjectRef             // the first TLSOption named default
-	traefikIDs      map[string]ingress.ObjectRef  // the first Middleware of each ID
-	configMaps      []*Object                     // including rejected ones and duplicates, whose guards still count
-	salvaged        map[ingress.Source]*Object    // which Locate may not find by identity
-	dropped         []ingress.Entry
-	losingGuards    []Problem // those of Problems that may have lost a guard
-	routeNamespaces []string  // one for each route, including duplicates
-	unreadRoutes    []*Object // the IngressRoutes, including rejected ones and duplicates
-	generated       int       // number of names generated
+	objects      []*Object                     // that are usable
+	byRef        map[ingress.ObjectRef]*Object // by identity, including rejected ones
+	namespaced   map[ingress.ObjectRef]*Object // the cluster-wide objects that have a namespace, by identity without it
+	paths        map[string]bool               // real paths of the files that ReadPath has added
+	defaultTLS   ingress.ObjectRef             // the first TLSOption named default
+	traefikIDs   map[string]ingress.ObjectRef  // the first Middleware of each ID
+	configMaps   []*Object                     // including rejected ones and duplicates, whose guards still count
+	salvaged     map[ingress.Source]*Object    // which Locate may not find by identity
+	dropped      []ingress.Entry
+	losingGuards []Problem           // those of Problems that may have lost a guard
+	followed     []ingress.ObjectRef // those that a kustomization must not contradict, including duplicates
+	unreadRoutes []*Object           // the IngressRoutes, including rejected ones and duplicates
+	generated    int                 // number of names generated
 }
 
 const notAnObject = "this is not a Kubernetes object: write apiVersion, kind and metadata"
@@ -75,8 +75,9 @@ func (s *Set) add(o *Object) {
 	}
 	if o.Ref.Kind == "IngressRoute" {
 		s.unreadRoutes = append(s.unreadRoutes, o)
-	} else if slices.Contains(routeKinds, o.Ref.Kind) {
-		s.routeNamespaces = append(s.routeNamespaces, o.Ref.Namespace)
+	}
+	if isFollowed(o.Ref) {
+		s.followed = append(s.followed, o.Ref)
 	}
 	if s.byRef == nil {
 		s.byRef = make(map[ingress.ObjectRef]*Object)
