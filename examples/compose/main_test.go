@@ -65,7 +65,7 @@ func TestMistakesInTheConfiguration(t *testing.T) {
 		{"path: /ledger", "path:", `"path" has no value`},
 		{"path: /ledger", `path: ""`, "it has no path"},
 		{"defaultVisibility: NAMESPACE", "", `"serviceEntryVisibility" has no value`},
-		{", weight: 1}", "}", `route "/ledger": give a backend a weight`},
+		{", weight: 1}", ", weight: 0}", `route "/ledger": give a backend a weight`},
 		{`"/api", "when": "BeforeLocation"`, `"/api"`, `route "/old": AddPathPrefix("/api") would have no effect`},
 		{configText, "", "the file is empty"},
 		{"path: /ledger", "path: /api", "route 2 is never chosen"},

@@ -73,7 +73,7 @@ func (c *checker) checkJoinedWeight(members []member) {
 }
 
 // checkForgottenWeights reports the backends without a weight among the checked items of a list, which have the type t.
-// Such a backend gets no requests, which is plainly meant only if the others have 100 percent, or if none gets any.
+// Such a backend gets no requests, which is plainly meant only if the others have 100 percent.
 func (c *checker) checkForgottenWeights(items []*yaml.Node, t reflect.Type) {
 	if _, readsItself := reflect.PointerTo(t).MethodByName("UnmarshalYAML"); readsItself || t.Kind() != reflect.Struct {
 		return
@@ -94,7 +94,7 @@ func (c *checker) checkForgottenWeights(items []*yaml.Node, t reflect.Type) {
 			forgotten = append(forgotten, item)
 		}
 	}
-	if sum == 0 || sum == 100 {
+	if sum == 100 {
 		return
 	}
 	for _, item := range forgotten {

@@ -19,9 +19,9 @@ func TestSlipsAreRefused(t *testing.T) {
 		"redirects: [{host: NULL, to: /a}]":        `"host" is null`,
 		"entries: [{host: null}]":                  `"host" is null`,
 
-		"backends: [{name: 'a weight 1'}, {name: heavy weight}, {name: b weight 2, weight: 0}]": "",
-		"routes: [{when: {methods: null}, value: null}]\ntitle: null":                           "",
-		"redirects: [{path: ^/a, unless: null, status: 410}]":                                   "",
+		"backends: [{name: 'a weight 1'}, {name: heavy weight}, {name: b weight 2, weight: 100}]": "",
+		"routes: [{when: {methods: null}, value: null}]\ntitle: null":                             "",
+		"redirects: [{path: ^/a, unless: null, status: 410}]":                                     "",
 	} {
 		err := rewriteyaml.Unmarshal([]byte(file), new(settings))
 		if want == "" {

@@ -61,7 +61,7 @@ import (
 //   - In one of this module's types, a leading zero changes a number, or a key's value is blank or ~.
 //     The word null is refused for a text, and accepted for a list or an object, because encoders write it.
 //   - A backend has no key weight, but a text without quotes has that word and a number, as after a forgotten colon.
-//   - A split.Backend in a list has no weight, and the other weights add up to neither 100 nor 0. That is accepted
+//   - A split.Backend in a list has no weight, and the other weights do not add up to 100. That is accepted
 //     if an UnmarshalYAML of yours reads the backend or its list, since that may set a default.
 //   - A key belongs to a struct of yours that embeds one of this module's types, whose UnmarshalYAML would skip it.
 //   - A key of your own is blank or ~, and its type is one of this module's structs, as with "mesh:".

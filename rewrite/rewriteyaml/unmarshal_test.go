@@ -94,12 +94,12 @@ func TestASoundFileGivesTheResultOfYAML(t *testing.T) {
 
 func TestAFieldsKeyMayHaveAnyLetterCase(t *testing.T) {
 	for text, exact := range map[string]string{
-		"Options: {allowedHosts: [a]}\nREAD_TIMEOUT: 1s":             "options: {allowedhosts: [a]}\nread_timeout: 1s",
-		"services: [exportTo: ['.']]":                                "services: [exportto: ['.']]",
-		"backends: [{<<: {Name: a, Weight: 1}, name: b}]":            "backends: [{name: b, weight: 1}]",
-		"backends: [&a {Name: a}]\nlabels: *a\nextra: *a":            "backends: [{name: a}]\nlabels: {Name: a}\nextra: {Name: a}",
-		"labels: &a {Name: a}\nbackends: [*a]":                       "labels: {Name: a}\nbackends: [{name: a}]",
-		"redirects: [{<<: {to: /a}, To: /b, headers: {a: b, A: c}}]": "redirects: [{to: /b, headers: {a: b, A: c}}]",
+		"Options: {allowedHosts: [a]}\nREAD_TIMEOUT: 1s":               "options: {allowedhosts: [a]}\nread_timeout: 1s",
+		"services: [exportTo: ['.']]":                                  "services: [exportto: ['.']]",
+		"backends: [{<<: {Name: a, Weight: 1}, name: b}]":              "backends: [{name: b, weight: 1}]",
+		"backends: [&a {Name: a}, weight: 100]\nlabels: *a\nextra: *a": "backends: [{name: a}, weight: 100]\nlabels: {Name: a}\nextra: {Name: a}",
+		"labels: &a {Name: a}\nbackends: [*a, weight: 100]":            "labels: {Name: a}\nbackends: [{name: a}, weight: 100]",
+		"redirects: [{<<: {to: /a}, To: /b, headers: {a: b, A: c}}]":   "redirects: [{to: /b, headers: {a: b, A: c}}]",
 		"sites: [Host: a]": "sites: [host: a]",
 		"rules: [{Hook: Forward, Action: {setHost: a}}]":                  "rules: [{hook: Forward, action: {setHost: a}}]",
 		"mappings: [{Kind: Location, From: /a, To: /b}]":                  "mappings: [{kind: Location, from: /a, to: /b}]",
@@ -149,7 +149,8 @@ var slips = []slip{
 	{"mesh: !include {}", `takes "!include" for a tag`, ""},
 
 	{"backends: [{weight: 99.5}]", "multiply all weights of the list", "backends: [{weight: 995}]"},
-	{`rules: [action: {trimPathPrefix: "\/api"}]`, `write a plain slash in place of each \/`, `rules: [action: {trimPathPrefix: "/api"}]`},
+	{`rules: [action: {trimPathPrefix: "\/api"}]`, `\/ is an escape of JSON: write the character itself`, `rules: [action: {trimPathPrefix: "/api"}]`},
+	{`"title": "\ud83d\ude00"`, `\ud83d\ude00 is an escape of JSON: write the character itself`, `"title": "😀"`},
 	{"retries: 2.5", "the fraction would be cut off: write a whole number", "retries: 2"},
 	{"retries: -.inf", "write a whole number", ""},
 	{"entries: [{pattern: {path: /}, backends: [{upstream: 'a:80', weight: 0.5}]}]", "the fraction would be cut off", ""},
@@ -176,9 +177,9 @@ var slips = []slip{
 	{"retries: '3'", `"retries" has the text "3": write a whole number that fits int, without quotes`, "retries: 3"},
 	{"read_timeout: 30", "write a duration with its unit", "read_timeout: 30s"},
 	{"routes: [when: {query: debug}]", `"query" has the text "debug": write a list`, "routes: [when: {query: [name: debug]}]"},
-	{"backends: [stable]", `an item of "backends" has the text "stable": write an object`, "backends: [{name: stable}]"},
+	{"backends: [stable]", `an item of "backends" has the text "stable": write an object`, "backends: [{name: stable, weight: 1}]"},
 	{"routes: [when: {methods: [[GET]]}]", `an item of "methods" has a list`, "routes: [when: {methods: [GET]}]"},
-	{"routes: [value: {name: a}]", `line 2: "value" has an object: write a list`, "routes: [value: [{name: a}]]"},
+	{"routes: [value: {name: a}]", `line 2: "value" has an object: write a list`, "routes: [value: [{name: a, weight: 1}]]"},
 	{"ports: {http: a}", `a key of "ports" has the text "http": write a whole number`, "ports: {80: a}"},
 	{"pair: [1]", "write exactly 2", ""},
 	{"routes: [pattern: {host: {{ .Values.host }}}]", "render it first", ""},
@@ -217,7 +218,7 @@ func TestAWeightIsRefusedOnlyIfItCountsOtherwise(t *testing.T) {
 	} {
 		assert.ErrorContains(t, read(weight), want, weight)
 	}
-	for _, weight := range []string{"0", "10", "07", "090", "10.0", "1e2", "1_000", "0x10", "null"} {
+	for _, weight := range []string{"0", "10", "07", "090", "10.0", "1e2", "1_000", "0x10"} {
 		assert.NoError(t, read(weight), weight)
 	}
 }
@@ -413,8 +414,8 @@ func TestAForgottenWeightIsRefused(t *testing.T) {
 		"- &a {name: a, weight: 30}\n- {name: b}\n- {<<: *a, name: c}":   true,
 		"- &a {name: a, weight: 50}\n- {name: b}\n- {<<: *a, name: c}":   false,
 		"- {name: canary, weight: 1}\n- {name: stable, weight: 0}":       false,
-		"- {name: canary, weight: 0}\n- {name: stable}":                  false,
-		"- {name: canary}\n- {name: stable}":                             false,
+		"- {name: canary, weight: 0}\n- {name: stable}":                  true,
+		"\n- {name: web}": true,
 	} {
 		for _, list := range []any{new([]split.Backend), new([]*withServers)} {
 			err := rewriteyaml.Unmarshal([]byte(file), list)

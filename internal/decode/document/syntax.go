@@ -31,6 +31,10 @@ const (
 // escapedSlash matches an escape that JSON and YAML 1.2 have, but package yaml does not.
 var escapedSlash = regexp.MustCompile(`[^\\](?:\\\\)*\\/`)
 
+// jsonEscape matches a line whose first escape that package yaml lacks is one of JSON, which its group has. In single
+// quotes, that would be read as a backslash and further text.
+var jsonEscape = regexp.MustCompile(`^(?:[^\\]|\\[\\0abtnvfre "'N_LPxU]|\\u(?:[^dD]|[dD][0-7]))*(\\/|\\u[dD][89abAB]\w\w\\u[dD][c-fC-F]\w\w)`)
+
 var remedies = []remedy{
 	{"found incompatible YAML document", "remove the line %YAML, because only version 1.1 is read, as in Kubernetes", nil},
 	{"did not find expected key", "indent this line like the keys beside it, and write nothing after a closing quote", nil},
@@ -82,6 +86,10 @@ func (f *File) syntaxError(err error) *Error {
 	if cause := f.likelyCause(problem, line); cause != nil {
 		return cause
 	}
+	start, end := f.line(line)
+	if m := jsonEscape.FindStringSubmatchIndex(f.text[start:max(start, end)]); m != nil && strings.Contains(problem, " escape ") {
+		return &Error{f.at(start + m[2]), notYAML + f.text[start+m[2]:start+m[3]] + " is an escape of JSON: write the character itself in its place"}
+	}
 	detail := notYAML + problem
 	if strings.HasPrefix(problem, "unknown anchor") && strings.Contains(f.text, "Secret") {
 		detail = notYAML + "unknown anchor" // its name may be a password that begins with *
@@ -98,7 +106,7 @@ func (f *File) syntaxError(err error) *Error {
 		if r.at == nil {
 			break
 		}
-		if start, end := f.line(line); start < end {
+		if start < end {
 			if m := r.at.FindStringSubmatchIndex(f.text[start:end]); m != nil {
 				at = f.at(start + m[2])
 			}
