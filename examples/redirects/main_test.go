@@ -194,6 +194,10 @@ func TestAColumnThatLimitsItsRowsIsRefused(t *testing.T) {
 		"from,to,referring domain,preserve_query_string\n/a,/b,x,TRUE\n/c,/d,y,FALSE": "",
 		"from,to,enabled": "",
 
+		"from;to;endDate\n/a;/b;\n/c;/d;2020-01-31":                            "endDate",
+		"from,to,Valid from\n/a,/b,2031-01-01\n/c,/d,2020-01-31":               "Valid from",
+		"from,to,starts_at,created date\n/a,/b,,2020-01-01\n/c,/d,,2020-01-31": "",
+
 		"from,to,Query params\n/index.php,/a,p=42":        "Query params",
 		"from,to,Active (Y/N)\n/company,/b,y\n/news,/d,n": "Active (Y/N)",
 		"from,to,Hosts\n/a,/b,a.example\n/c,/d,b.example": "Hosts",

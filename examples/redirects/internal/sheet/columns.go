@@ -21,17 +21,30 @@ const none = -1
 // columns has the index of each column that is read, or none.
 type columns struct {
 	from, to, status int
+	words            int // the one that says temporary or permanent, which may be that of the status
 	width            int // the number of cells that a row should have
 }
 
 func (c columns) isRead(column int) bool {
-	return column == c.from || column == c.to || column == c.status
+	return column == c.from || column == c.to || column == c.status || column == c.words
 }
 
 // statusText matches a status as 301, 301.0 or "301 Moved Permanently".
 var statusText = regexp.MustCompile(`^([34]\d\d)(?:[.,]0+| [\pL ()-]+)?$`)
 
 func isStatus(cell string) bool { return statusText.MatchString(cell) }
+
+// statusWord matches the words that some tools write in place of a status.
+var statusWord = regexp.MustCompile(`(?i)^(?:temporary|permanent)$`)
+
+// statusOf returns the status of a row, in which a number wins over a word. That of "permanent" is the default.
+func (c columns) statusOf(r row) string {
+	cell := cmp.Or(r.cell(c.status), r.cell(c.words))
+	if statusWord.MatchString(cell) {
+		return map[string]string{"temporary": "307"}[strings.ToLower(cell)]
+	}
+	return statusText.ReplaceAllString(cell, "$1")
+}
 
 func isGone(cell string) bool { return isStatus(cell) && strings.HasPrefix(cell, "410") }
 
@@ -58,7 +71,8 @@ func (s sheet) columns() (c columns, err error) {
 	if err != nil {
 		return c, err
 	}
-	if c.status == none {
+	c.words = s.wordColumn()
+	if c.status == none || c.status == c.words && s.count(isStatus)[c.status] == 0 {
 		c.status = s.guessStatus(isRecognised)
 	}
 	if c.from == none { // only one column has valid addresses
@@ -272,6 +286,18 @@ func (s sheet) guessStatus(isRecognised bool) int {
 			return column
 		default:
 			log.Printf("line %d: the column %q is not read: if it has the status, call it status", s.header.line, name)
+		}
+	}
+	return none
+}
+
+// wordColumn returns the first column with a statusWord that has nothing else, or whose name is like "type", or none.
+func (s sheet) wordColumn() int {
+	words, filled := s.count(statusWord.MatchString), s.count(isFilled)
+	for column := range len(words) {
+		m := meaningOf(s.header.cell(column))
+		if words[column] > 0 && (words[column] == filled[column] || m == status || m == maybeStatus) {
+			return column
 		}
 	}
 	return none

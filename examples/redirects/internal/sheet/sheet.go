@@ -20,7 +20,7 @@ type List struct {
 type Row struct {
 	Line     int
 	From, To string
-	Status   string // only the number, if the cell is like 301.0 or "301 Moved Permanently"
+	Status   string // only the number, if the cell is like 301.0, "301 Moved Permanently" or "temporary"
 	Cut      bool   // it has more cells than the other rows, and one may be the end of an address
 }
 
@@ -42,16 +42,16 @@ func Read(data []byte) (list List, faults []error) {
 	list.From, list.To = s.describe(c.from), s.describe(c.to)
 	s.list = s.settleComments(f.comments, c)
 	for _, r := range s.list {
-		status := statusText.ReplaceAllString(r.cell(c.status), "$1")
-		list.Rows = append(list.Rows, Row{r.line, r.cell(c.from), r.cell(c.to), status, isCut(r, c)})
+		list.Rows = append(list.Rows, Row{r.line, r.cell(c.from), r.cell(c.to), c.statusOf(r), isCut(r, c)})
 	}
 	return list, append(f.faults, s.checkNarrowing(c)...)
 }
 
-// narrowing matches the letters of a name under which other tools keep a row's query, its host or its switch.
+// narrowing matches the letters of a name under which other tools keep a row's query, its host, its switch or its dates.
 // The group is set for a switch.
 var narrowing = regexp.MustCompile(`^(?:from|old|source|src|origin|original|request|match|url|is)*` +
-	`(?:query(?:string|params?|parameters?)?|(?:host|(?:sub)?domain)(?:name)?s?|((?:en|dis)abled?|(?:in)?active)(?:yn|yesno)?)$`)
+	`(?:query(?:string|params?|parameters?)?|(?:host|(?:sub)?domain)(?:name)?s?|((?:en|dis)abled?|(?:in)?active)(?:yn|yesno)?|` +
+	`(?:date)?(?:(?:start|begin|end|expire)s?|expiry|expiration|(?:valid|active)(?:from|to|until))(?:date|time|at|on)*)$`)
 
 // switchedOff matches the name of a switch and a cell that turns its row off.
 var switchedOff = regexp.MustCompile(`(?i)^(?:(?:enabled?|active) (?:false|no?|0|off)|(?:disabled?|inactive) (?:true|y|yes|1|on))$`)
@@ -83,5 +83,5 @@ func isCut(r row, c columns) bool {
 		return false
 	}
 	next := max(c.from, c.to) + 1
-	return next != c.status && r.cell(next) != "" && !strings.Contains(r.cell(next), " ")
+	return !c.isRead(next) && r.cell(next) != "" && !strings.Contains(r.cell(next), " ")
 }
