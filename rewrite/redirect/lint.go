@@ -37,8 +37,8 @@ import (
 //   - a rule for an exact path and a query that always leads to the request's own URL, for lack of DropQuery;
 //   - loops between fixed addresses, once for each, at its first rule, and plain cases of a path or
 //     host that grows for ever, such as ^/docs/(.*) with /docs/en/$1, or {host...} with www.${host}.
-//     A redirect to another host is followed only if the list evidently serves that too, and never
-//     to a port.
+//     A redirect to another host is followed only if the list evidently serves that too, or if a rule
+//     for all hosts moves a folder below itself. It is never followed to a port.
 //
 // It takes time about linear in the size of the rules. To that end, the searches for loops and for hidden
 // rules each stop at a limit on their work for the whole list. Real lists stay far below it, but one whose

@@ -4,6 +4,7 @@ package redirect
 
 import (
 	"fmt"
+	"path"
 	"slices"
 	"strings"
 
@@ -137,7 +138,15 @@ func (w *walker) follow(u rewrite.URL) (h hop, next rewrite.URL, ok bool) {
 		again, _ := w.find(withQuery)
 		return h, next, again.Location != ""
 	}
-	return h, next, w.list.rules[h.rule].target.keepsDomain || w.servesToo(next.Host, u.Host)
+	isForOwnSite := u.Host == "" && movesBelowItself(u.Path, next.Path) // which a move to another site hardly does
+	return h, next, w.list.rules[h.rule].target.keepsDomain || isForOwnSite || w.servesToo(next.Host, u.Host)
+}
+
+// movesBelowItself reports whether a page has moved deeper into its own folder, as from /thanks/a to /thanks/tools/a.
+func movesBelowItself(from, to string) bool {
+	folder, page := path.Split(from)
+	newFolder, newPage := path.Split(to)
+	return folder != "/" && page != "" && newPage == page && newFolder != folder && strings.HasPrefix(newFolder, folder)
 }
 
 // servesToo reports whether a list that gets the requests for one name evidently gets those for
