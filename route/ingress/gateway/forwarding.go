@@ -19,7 +19,7 @@ type Timeouts struct {
 // A Retry repeats a request after a connection error or one of the status codes.
 type Retry struct {
 	Codes    []int  `json:"codes,omitempty"`
-	Attempts *int   `json:"attempts,omitempty"` // not counting the first
+	Attempts *int   `json:"attempts,omitempty"` // not counting the first; 1 by default
 	Backoff  string `json:"backoff,omitempty" read:"nonzero"`
 }
 
@@ -70,12 +70,11 @@ func (r *Retry) read(at field) *ingress.Retry {
 	if r == nil {
 		return nil
 	}
-	out := &ingress.Retry{OnReset: true, OnTimeout: true, Backoff: max(readDuration(at.in(".backoff"), r.Backoff), 0)}
-	if r.Attempts != nil {
-		out.Attempts = max(*r.Attempts+1, 0)
-		if out.Attempts == 0 {
-			at.in(".attempts").badValue("%d is out of range: write 0 or more, where 0 turns retries off", *r.Attempts)
-		}
+	out := &ingress.Retry{Attempts: 2, OnReset: true, OnTimeout: true, Backoff: max(readDuration(at.in(".backoff"), r.Backoff), 0)}
+	if r.Attempts != nil && *r.Attempts+1 > 0 {
+		out.Attempts = *r.Attempts + 1
+	} else if r.Attempts != nil {
+		at.in(".attempts").badValue("%d is out of range: write 0 or more, where 0 turns retries off", *r.Attempts)
 	}
 	for i, status := range r.Codes {
 		if status < 400 || status > 599 {

@@ -16,7 +16,7 @@ const toWeb = `"backendRefs": [{"name": "web", "port": 80}]`
 func TestForwardingSettings(t *testing.T) {
 	type entry = ingress.Entry
 	invalid, unsupported := []ingress.Code{gateway.CodeValue}, []ingress.Code{gateway.CodeUnsupported}
-	anyFailure := entry{Retry: &ingress.Retry{OnReset: true, OnTimeout: true}}
+	anyFailure := entry{Retry: &ingress.Retry{Attempts: 2, OnReset: true, OnTimeout: true}}
 	for _, c := range []struct {
 		rule  string
 		want  entry
