@@ -26,17 +26,11 @@ type requestBody struct {
 	cancel context.CancelCauseFunc // of the request that is sent
 
 	// These are guarded by the lock of x.
-	source     io.Reader // the body of the given request, after any bytes that are being repeated
-	custody    custody
-	invitation invitation
-	replay     replay
-}
-
-// A replay has what the transport has sent of a request on one connection.
-type replay struct {
-	isHeaderWritten bool
-	taken           int64  // how many bytes of the body it has read
-	kept            []byte // all of those, if it is on HTTP/2 and they are at most maxReplay
+	source       io.Reader // the body of the given request, after any bytes that are being repeated
+	custody      custody
+	invitation   invitation
+	isRepeatable bool   // kept has all that has been read, and no HTTP/1 backend has got the header
+	kept         []byte // at most maxReplay bytes, and only for HTTP/2
 }
 
 const maxReplay, maxWaitForLastRead = 64 << 10, 100 * time.Millisecond
@@ -45,7 +39,7 @@ const maxReplay, maxWaitForLastRead = 64 << 10, 100 * time.Millisecond
 func (x *exchange) addRequestBody() context.Context {
 	r := x.given
 	ctx, cancel := context.WithCancelCause(r.Context())
-	b := &requestBody{x: x, source: r.Body, cancel: cancel}
+	b := &requestBody{x: x, source: r.Body, cancel: cancel, isRepeatable: true}
 	// The caller's transport may have wrapped the upload. If the address differs too, it is sending a mirror instead.
 	if u := uploadOf(r); u != nil && (r.Body == u || r.URL.Host == u.address) {
 		b.upload = u
@@ -54,7 +48,7 @@ func (x *exchange) addRequestBody() context.Context {
 	if expects100(r) {
 		b.invitation, x.trace.Got100Continue = asked, b.gotInvitation
 	}
-	x.trace.WroteHeaders = func() { x.update(func() { b.replay.isHeaderWritten = true }) }
+	x.trace.WroteHeaders = func() { x.update(func() { b.isRepeatable = b.isRepeatable && x.use.isHTTP2 }) }
 	x.trace.WroteRequest = b.wroteRequest
 	x.request, x.sent.Body, x.sent.GetBody = b, b, b.rewind
 	x.state.request, x.state.requestHasLength = waiting, r.ContentLength > 0
@@ -75,9 +69,9 @@ func (b *requestBody) Read(p []byte) (int, error) {
 	n, err := source.Read(p)
 	b.x.move(func() {
 		b.x.state.request, b.invitation = writing, settled
-		b.replay.taken += int64(n)
-		if b.x.use.isHTTP2 && b.replay.taken <= maxReplay {
-			b.replay.kept = append(b.replay.kept, p[:n]...)
+		b.isRepeatable = b.isRepeatable && b.x.use.isHTTP2 && len(b.kept)+n <= maxReplay
+		if b.isRepeatable {
+			b.kept = append(b.kept, p[:n]...)
 		}
 	})
 	return n, err
@@ -94,7 +88,7 @@ func (b *requestBody) wroteRequest(info httptrace.WroteRequestInfo) {
 
 // rewind is the request's GetBody, which the transport calls after Close. In HTTP/2, it does so only if the backend
 // has not run the request, as when the connection has just expired, or when a GOAWAY says so. In HTTP/1, it also
-// does so if it merely deems the request idempotent.
+// does so if it merely deems the request idempotent, so there a request is repeatable only until its header is written.
 func (b *requestBody) rewind() (io.ReadCloser, error) {
 	x := b.x
 	if x.given.GetBody != nil { // the caller has stored the body, and the clock does not see that copy
@@ -103,12 +97,11 @@ func (b *requestBody) rewind() (io.ReadCloser, error) {
 	}
 	x.Lock()
 	defer x.Unlock()
-	mayHaveRun := b.replay.isHeaderWritten && !x.use.isHTTP2
-	hasLostBytes := int64(len(b.replay.kept)) < b.replay.taken || x.state.request == reading || b.custody == released
-	if mayHaveRun || hasLostBytes {
+	mayLoseBytes := x.state.request == reading || b.custody == released
+	if !b.isRepeatable || mayLoseBytes {
 		return nil, errNotRepeatable
 	}
-	b.source, b.custody, b.replay = io.MultiReader(bytes.NewReader(b.replay.kept), b.source), withTransport, replay{}
+	b.source, b.custody, b.kept = io.MultiReader(bytes.NewReader(b.kept), b.source), withTransport, nil
 	x.state.request, x.state.isSendingOver = waiting, false
 	return b, nil
 }
@@ -116,7 +109,7 @@ func (b *requestBody) rewind() (io.ReadCloser, error) {
 // noteAnswer is called when the transport has returned a response.
 func (b *requestBody) noteAnswer(status int) {
 	b.x.update(func() {
-		b.replay = replay{}
+		b.isRepeatable, b.kept = false, nil
 		b.answerInvitation(status)
 	})
 	if u, isDirect := b.x.given.Body.(*upload); isDirect && !expects100(b.x.given) {
