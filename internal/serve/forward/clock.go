@@ -118,7 +118,8 @@ func (x *exchange) tick() {
 func (x *exchange) judge() (state, error) {
 	x.Lock()
 	defer x.Unlock()
-	x.dueAt, x.state.isSendingOver = never, x.state.isSendingOver || x.use.socket.hasEnded()
+	x.dueAt = never
+	x.state.isSendingOver = x.request != nil && (x.request.custody != withTransport || x.use.socket.hasEnded())
 	limit, culprit := x.state.limit(x.MaxSenderPause, x.MaxReceiverPause)
 	switch now := time.Since(x.began); {
 	case limit <= 0 || now-x.movedAt < limit:

@@ -102,7 +102,7 @@ func (b *requestBody) rewind() (io.ReadCloser, error) {
 		return nil, errNotRepeatable
 	}
 	b.source, b.custody, b.kept = io.MultiReader(bytes.NewReader(b.kept), b.source), withTransport, nil
-	x.state.request, x.state.isSendingOver = waiting, false
+	x.state.request = waiting
 	return b, nil
 }
 
@@ -121,7 +121,7 @@ func (b *requestBody) noteAnswer(status int) {
 // Close takes the body back from the transport, unless it is released already. Only releaseIfDue closes the source.
 func (b *requestBody) Close() error {
 	x := b.x
-	x.move(func() { b.custody, x.state.isSendingOver = max(b.custody, givenBack), true })
+	x.move(func() { b.custody = max(b.custody, givenBack) })
 	// A read that is just ending can still be repeated, so it gets a moment before it is interrupted.
 	x.update(func() {
 		x.await(func() bool { return x.state.request != reading || x.state.response != waiting }, maxWaitForLastRead)

@@ -35,7 +35,7 @@ func (x *exchange) gotConn(info httptrace.GotConnInfo) {
 	if use.socket != nil {
 		use.reads = use.socket.reads.Load()
 	}
-	x.update(func() { x.use, x.state.isSendingOver = use, false })
+	x.update(func() { x.use = use })
 }
 
 func (x *exchange) speaksHTTP2(conn net.Conn) bool {
