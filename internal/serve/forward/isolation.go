@@ -59,29 +59,23 @@ const (
 	MayLogIn
 )
 
-// LoginOf returns the greatest Login among the credentials in header.
+// LoginOf returns what the credentials in header do. If it has several, any that may log somebody in decides.
 func LoginOf(header http.Header) Login {
 	login := NoLogin
 	for _, credentials := range header["Authorization"] {
-		login = max(login, classifyCredentials(credentials))
+		scheme, token, _ := strings.Cut(strings.ReplaceAll(credentials, "\t", " "), " ")
+		if !strings.EqualFold(scheme, "NTLM") && !strings.EqualFold(scheme, "Negotiate") && !strings.EqualFold(scheme, "Kerberos") {
+			continue
+		}
+		token = strings.TrimSpace(token)
+		// Negotiate can wrap the message in a few dozen bytes of its own. After an error, start has what precedes it.
+		start, _ := base64.StdEncoding.DecodeString(token[:min(len(token), 128)])
+		if !bytes.Contains(start, []byte("NTLMSSP\x00\x01\x00\x00\x00")) { // the signature and type of NTLM's first message
+			return MayLogIn
+		}
+		login = BeginsLogin
 	}
 	return login
-}
-
-func classifyCredentials(credentials string) Login {
-	scheme, token := credentials, ""
-	if end := strings.IndexAny(credentials, " \t"); end >= 0 {
-		scheme, token = credentials[:end], strings.TrimSpace(credentials[end:])
-	}
-	if !strings.EqualFold(scheme, "NTLM") && !strings.EqualFold(scheme, "Negotiate") && !strings.EqualFold(scheme, "Kerberos") {
-		return NoLogin
-	}
-	// Negotiate can wrap the message in a few dozen bytes of its own. After an error, start has what precedes it.
-	start, _ := base64.StdEncoding.DecodeString(token[:min(len(token), 128)])
-	if bytes.Contains(start, []byte("NTLMSSP\x00\x01\x00\x00\x00")) { // the protocol's signature, and the type 1
-		return BeginsLogin
-	}
-	return MayLogIn
 }
 
 // In NTLM, a backend answers the first message with a 401 and a challenge, and accepts the last message only on that
