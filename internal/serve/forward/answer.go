@@ -112,9 +112,7 @@ func (u *upload) awaitEnd(deadline time.Time) outcome {
 
 // discardBehindPage leaves an unread upload alone, because reading that would tell its client to continue.
 func (u *upload) discardBehindPage() outcome {
-	why := pageIsHeld
-	why.keepsBody = !expects100(u.in) // with Expect, a pending read would keep the page from the client
-	isWhole := u.end(why)
+	isWhole := u.end(pageIsHeld)
 	if isWhole || u.is(unread) || u.is(betweenAttempts) {
 		return nothingIsLeft
 	}

@@ -27,7 +27,7 @@ type reason struct {
 
 var (
 	// ModifyResponse has a whole page, and lets the upload finish so that the client can keep its connection.
-	pageIsHeld = reason{maxBytes: math.MaxInt64, patience: maxDiscard}
+	pageIsHeld = reason{maxBytes: math.MaxInt64, patience: maxDiscard, keepsBody: true}
 	// An early answer has been sent, and the server is about to close the connection abruptly.
 	answerIsSent = reason{maxBytes: math.MaxInt64, patience: maxSilence}
 	// The attempt is over in any other way. The server would discard as much, but wait for it without a limit.
@@ -44,7 +44,7 @@ func (u *upload) end(why reason) (isWhole bool) {
 		return false
 	}
 	isWhole = was == complete || u.isHTTP1() && u.discard(why)
-	if why.keepsBody {
+	if why.keepsBody && !expects100(u.in) { // with Expect, a pending read would keep the response from the client
 		return isWhole
 	}
 	u.shift(from{stopped}, closed)
