@@ -40,7 +40,8 @@ func ignore(*http.Request, observehttp.Record) {}
 // The other packages count the allocations of a request that nobody observes.
 func TestAllocationsOfAnObservedRequest(t *testing.T) {
 	count := func(h http.Handler) float64 {
-		w, r := discardingWriter{}, get("/app/cart")
+		// For a context that cannot end, httputil starts a goroutine, which allocates only sometimes.
+		w, r := discardingWriter{}, get("/app/cart").WithContext(t.Context())
 		return testing.AllocsPerRun(2000, func() { h.ServeHTTP(w, r) })
 	}
 	for _, s := range setUps(t) {
