@@ -25,6 +25,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/readdress/readdress/internal/test/testseed"
+	"github.com/readdress/readdress/internal/test/testsize"
 	"github.com/readdress/readdress/split"
 	"github.com/readdress/readdress/split/splithttp"
 )
@@ -286,6 +287,21 @@ func TestAllocationsBesideABareProxy(t *testing.T) {
 		bare, pooled := bareAndPooled(t, proxiesOf(&fakeServer{name: "web"})[0], "POST", body)
 		assert.Equal(t, want, testing.AllocsPerRun(200, pooled)-testing.AllocsPerRun(200, bare), body)
 	}
+}
+
+func TestAllocationsBesideAProxyWithItsOwnTransport(t *testing.T) {
+	if testsize.Race() {
+		t.Skip("the race detector makes sync.Pool drop what it is given")
+	}
+	bare, pooled := bareAndPooled(t, proxyTo(listen(t, func(http.ResponseWriter, *http.Request) {}), ""), "GET", "")
+	mean := func(serve func()) float64 { // AllocsPerRun would round down, and the goroutines of a connection vary a little
+		return testing.AllocsPerRun(1, func() {
+			for range 300 {
+				serve()
+			}
+		}) / 300
+	}
+	assert.InDelta(t, 6, mean(pooled)-mean(bare), 0.5)
 }
 
 func BenchmarkHandler(b *testing.B) {

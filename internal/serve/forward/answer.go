@@ -30,7 +30,8 @@ func Settle(res *http.Response) error {
 			u.end(attemptIsOver)
 		}
 	case res.StatusCode == http.StatusSwitchingProtocols:
-		if !u.finishBeforeTunnel() {
+		canSwitch := u.finishBeforeTunnel()
+		if !canSwitch {
 			res.Body.Close()
 			res.Header.Del("Upgrade") // so that httputil fails for lack of a protocol
 		}
@@ -150,7 +151,8 @@ func (a *earlyAnswer) reserveRoom() bool {
 	if a.held.Len() <= maxSmallPage || a.freeSlot != nil {
 		return a.held.Len() < maxHeldPage
 	}
-	if largePages.Add(1) > maxLargePages {
+	count := largePages.Add(1)
+	if count > maxLargePages {
 		largePages.Add(-1)
 		return false
 	}

@@ -42,12 +42,13 @@ func (s Sender) send(r *http.Request) (*http.Response, error) {
 // An exchange is one attempt to get a response. Its lock guards the fields below it.
 type exchange struct {
 	Sender
-	given    *http.Request // as the proxy has made it
-	sent     http.Request  // the copy that the transport gets
-	trace    httptrace.ClientTrace
-	began    time.Time    // from which the other times are counted
-	request  *requestBody // nil if there is none
-	response responseBody
+	given        *http.Request // as the proxy has made it
+	sent         http.Request  // the copy that the transport gets
+	trace        httptrace.ClientTrace
+	outerGotConn func(httptrace.GotConnInfo) // the hook of the given request, or nil
+	began        time.Time                   // from which the other times are counted
+	request      *requestBody                // nil if there is none
+	response     responseBody
 
 	monitor
 	state          state
@@ -61,13 +62,14 @@ func newExchange(s Sender, r *http.Request) *exchange {
 	s.MaxSenderPause, s.MaxReceiverPause = cmp.Or(s.MaxSenderPause, defaultSenderPause), cmp.Or(s.MaxReceiverPause, defaultReceiverPause)
 	x, ctx := &exchange{Sender: s, given: r, sent: *r, began: time.Now()}, r.Context()
 	x.state = state{request: done, hasServer: ctx.Value(http.ServerContextKey) != nil, isHTTP1: r.ProtoMajor < 2}
-	x.trace.GotConn, x.trace.GotFirstResponseByte = x.gotConn, x.gotFirstByte
+	x.trace.GotFirstResponseByte = x.gotFirstByte
 	x.sent.Close = r.Close || takeSuspect(s.Transport, r)
 	if hasBody(r) {
 		ctx = x.addRequestBody()
 	}
 	x.sent = *x.sent.WithContext(httptrace.WithClientTrace(ctx, &x.trace))
-	x.trace.Got1xxResponse = s.Interim // in place of the hooks that WithClientTrace has just taken over
+	x.trace.Got1xxResponse = s.Interim                           // in place of the hooks that WithClientTrace has just taken over
+	x.outerGotConn, x.trace.GotConn = x.trace.GotConn, x.gotConn // a pool has one too, and joining them would allocate
 	x.update(func() { x.dueAt, x.timer = defaultSenderPause, time.AfterFunc(defaultSenderPause, x.tick) })
 	return x
 }

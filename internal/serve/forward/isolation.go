@@ -9,12 +9,8 @@ import (
 	"maps"
 	"net/http"
 	"net/http/httputil"
-	"reflect"
 	"slices"
 	"strings"
-	"sync"
-	"sync/atomic"
-	"time"
 )
 
 // IsolateConnection keeps pr.Out from leaving its connection to the backend in a state that the next client must not find.
@@ -23,8 +19,12 @@ func IsolateConnection(pr *httputil.ProxyRequest) {
 	if pr.In.Close && login == BeginsLogin {
 		*out = *out.WithContext(context.WithValue(out.Context(), closingKey{}, true))
 	}
-	if _, isOffer := CloseAfterOffer(out.Header, out.ContentLength != 0); isOffer || login == MayLogIn {
-		out.Header["Connection"], out.Close = withClose(out.Header)["Connection"], true
+	header, closes := CloseAfterOffer(out.Header, out.ContentLength != 0)
+	if login == MayLogIn {
+		header, closes = withClose(out.Header), true
+	}
+	if closes {
+		out.Header["Connection"], out.Close = header["Connection"], true
 	}
 }
 
@@ -76,82 +76,4 @@ func LoginOf(header http.Header) Login {
 		login = BeginsLogin
 	}
 	return login
-}
-
-// In NTLM, a backend answers the first message with a 401 and a challenge, and accepts the last message only on that
-// connection. An http.Transport cannot reserve one, so each login gets a transport of its own. Anybody can begin a login,
-// so each connection of a client has only one, which ends when its time is over, or when maxLogins later ones have begun.
-const maxWaitForLogin, maxLogins = 10 * time.Second, 1024
-
-var (
-	reservations sync.Map                               // the *reservation of each unfinished login, by its loginKey
-	latest       [maxLogins]atomic.Pointer[reservation] // a ring, in which each new one replaces the oldest
-	loginsBegun  atomic.Uint64
-)
-
-// A loginKey identifies the connection of a client, for one transport.
-type loginKey struct {
-	transport *http.Transport
-	client    any
-}
-
-// A reservation has the transport whose one connection waits for the last message of a login.
-type reservation struct {
-	key loginKey
-	*http.Transport
-}
-
-// closingKey marks the context of NTLM's first message if its client is about to close its connection, as nginx does.
-// The last message then comes on another, and can find the backend's connection only if that is not reserved.
-type closingKey struct{}
-
-// sendLogin chooses the transport for a request with such credentials.
-func (s Sender) sendLogin(r *http.Request, login Login) (*http.Response, error) {
-	if login == MayLogIn && !r.Close { // the caller has added the credentials after IsolateConnection
-		r = r.WithContext(r.Context())
-		r.Close = true
-	}
-	// A TCP listener makes this pointer for each connection, whereas a middleware may let the client choose RemoteAddr.
-	key := loginKey{s.Transport, r.Context().Value(http.LocalAddrContextKey)}
-	if reflect.ValueOf(key.client).Kind() != reflect.Pointer {
-		key.client = r.RemoteAddr
-	}
-	canReserve := r.Context().Value(closingKey{}) == nil && (s.Transport.Protocols == nil || s.Transport.Protocols.HTTP1())
-	if login == BeginsLogin && canReserve {
-		return s.beginLogin(r, key)
-	}
-	if reserved, ok := reservations.LoadAndDelete(key); ok {
-		s.Transport = reserved.(*reservation).Transport
-		defer s.Transport.CloseIdleConnections() // which also closes one that becomes idle later
-	}
-	return s.send(r)
-}
-
-func (s Sender) beginLogin(r *http.Request, key loginKey) (*http.Response, error) {
-	reserved := &reservation{key, s.Transport.Clone()}
-	reserved.IdleConnTimeout, reserved.Protocols = maxWaitForLogin, new(http.Protocols)
-	reserved.Protocols.SetHTTP1(true)
-	if reserved.TLSClientConfig != nil {
-		reserved.TLSClientConfig.NextProtos = nil // where the original has added h2
-	}
-	s.Transport = reserved.Transport
-	res, err := s.send(r)
-	if err != nil || res.StatusCode != http.StatusUnauthorized {
-		reserved.CloseIdleConnections()
-		return res, err
-	}
-	if earlier, ok := reservations.Swap(key, reserved); ok {
-		earlier.(*reservation).CloseIdleConnections()
-	}
-	oldest := latest[loginsBegun.Add(1)%maxLogins].Swap(reserved)
-	oldest.expire()
-	time.AfterFunc(maxWaitForLogin, reserved.expire)
-	return res, nil
-}
-
-// expire closes the connection of a login, unless that has been finished or replaced. r may be nil.
-func (r *reservation) expire() {
-	if r != nil && reservations.CompareAndDelete(r.key, r) {
-		r.CloseIdleConnections()
-	}
 }

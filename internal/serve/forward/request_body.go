@@ -112,7 +112,7 @@ func (b *requestBody) noteAnswer(status int) {
 		b.isRepeatable, b.kept = false, nil
 		b.answerInvitation(status)
 	})
-	if u, isDirect := b.x.given.Body.(*upload); isDirect && !expects100(b.x.given) {
+	if u, isDirect := b.x.given.Body.(*upload); isDirect && u.isHTTP1() && !expects100(b.x.given) {
 		u.claim() // the transport is about to read it, but the response can overtake that
 	}
 	b.releaseIfDue()

@@ -36,6 +36,9 @@ func (x *exchange) gotConn(info httptrace.GotConnInfo) {
 		use.reads = use.socket.reads.Load()
 	}
 	x.update(func() { x.use = use })
+	if x.outerGotConn != nil {
+		x.outerGotConn(info)
+	}
 }
 
 func (x *exchange) speaksHTTP2(conn net.Conn) bool {

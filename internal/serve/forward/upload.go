@@ -141,14 +141,13 @@ func (u *upload) Read(p []byte) (int, error) {
 	if wasGivenBack && !u.isHTTP1() {
 		u.in.Body.Close() // a transport for HTTP/2 can call Close just before its first read, and then waits for that read
 	}
-	mayRead := false
-	u.update(func() {
-		mayRead = (u.stage == flowing || u.stage == complete) && !u.isReading // as an earlier attempt may still be
-		u.isReading = u.isReading || mayRead
-	})
-	if !mayRead {
+	u.Lock()
+	if u.isReading || u.stage != flowing && u.stage != complete { // the read may be that of an earlier attempt
+		u.Unlock()
 		return 0, errStopped
 	}
+	u.isReading = true
+	u.Unlock()
 	n, err := u.source.Read(p)
 	u.update(func() {
 		u.isReading, u.total = false, u.total+int64(n)

@@ -43,7 +43,7 @@ func (u *upload) end(why reason) (isWhole bool) {
 	if was == unread || was == betweenAttempts || was == closed {
 		return false
 	}
-	isWhole = was == complete || u.isHTTP1() && u.discard(why)
+	isWhole = was == complete || u.isHTTP1() && why.maxBytes > 0 && u.discard(why)
 	if why.keepsBody && !expects100(u.in) { // with Expect, a pending read would keep the response from the client
 		return isWhole
 	}
@@ -68,7 +68,9 @@ func (u *upload) discard(why reason) bool {
 	readPiece := func() {
 		n, err := u.source.Read(buffer)
 		u.touch()
-		u.loan.hasCutOff.CompareAndSwap(false, IsTimeout(err)) // the server's ReadTimeout acts like a cut
+		if IsTimeout(err) { // the server's ReadTimeout acts like a cut
+			u.loan.hasCutOff.Store(true)
+		}
 		u.update(func() { u.isReading, u.total, lastErr = false, u.total+int64(n), err })
 	}
 	u.Lock()
@@ -78,7 +80,8 @@ func (u *upload) discard(why reason) bool {
 			u.isReading = true
 			go readPiece()
 		}
-		if !u.await(func() bool { return !u.isReading }, min(why.patience, time.Until(deadline))) {
+		hasRead := u.await(func() bool { return !u.isReading }, min(why.patience, time.Until(deadline)))
+		if !hasRead {
 			break
 		}
 	}
@@ -110,7 +113,8 @@ func (u *upload) closeHTTP1() {
 // closeHTTP2 frees the window of the client's connection. It also ends a pending read, unless a middleware hides Close.
 func (u *upload) closeHTTP2() {
 	u.in.Body.Close()
-	if !u.holds(func() bool { return u.await(func() bool { return !u.isReading }, maxSilence) }) {
+	u.update(func() { u.await(func() bool { return !u.isReading }, maxSilence) })
+	if u.hasPendingRead() {
 		u.loan.cutReads()
 	}
 }
