@@ -10,6 +10,7 @@ import (
 	"maps"
 	"reflect"
 	"slices"
+	"strings"
 
 	"github.com/readdress/readdress/internal/decode/yamlread"
 )
@@ -247,7 +248,7 @@ func (d *decoder) checkNullsOfGoNames(path string, n *yamlread.Node) {
 		d.checkNullsOfGoNames(fmt.Sprintf("%s[%d]", path, i), item)
 	}
 	isFilled := func(m yamlread.Member) bool { return m.Value != nil && len(m.Value.Items)+len(m.Value.Members) > 0 }
-	wants := map[string]string{"visibility": wantLevel, "matchingrules": wantRules}
+	wants := map[string]string{"visibility": wantLevel, "matchingrules": strings.ToLower(wantRules)}
 	if !slices.ContainsFunc(n.Members, isFilled) {
 		wants["matchlabels"], wants["matchexpressions"] = wantCondition, wantCondition
 	}

@@ -196,6 +196,7 @@ func TestAColumnThatLimitsItsRowsIsRefused(t *testing.T) {
 
 		"from;to;endDate\n/a;/b;\n/c;/d;2020-01-31":                            "endDate",
 		"from,to,Valid from\n/a,/b,2031-01-01\n/c,/d,2020-01-31":               "Valid from",
+		"from,to,To date (UTC)\n/a,/b,2031-01-01\n/c,/d,2020-01-31":            "To date (UTC)",
 		"from,to,starts_at,created date\n/a,/b,,2020-01-01\n/c,/d,,2020-01-31": "",
 
 		"from,to,Query params\n/index.php,/a,p=42":        "Query params",

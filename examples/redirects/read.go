@@ -127,7 +127,7 @@ func parseStatus(cell string) (int, error) {
 		return http.StatusMovedPermanently, nil
 	}
 	if !slices.Contains([]string{"301", "302", "307", "308", "410"}, cell) {
-		return 0, fmt.Errorf("%q is not a status: write 301, 302, 307, 308 or 410, or give the column another name", cell)
+		return 0, fmt.Errorf("%q is not a status: write 301, 302, 307, 308, 410, permanent or temporary, or give a column that has no status another name", cell)
 	}
 	return strconv.Atoi(cell)
 }

@@ -271,13 +271,15 @@ func TestStatuses(t *testing.T) {
 // The README states this limit, which follows from skipping the titles above a header.
 func TestStatusesInWords(t *testing.T) {
 	for file, want := range map[string]string{
-		"from;to;type\n/old;/new;PERMANENT\n/sale;/offers;TEMPORARY":                "307",
-		"from,to,status\n/old,/new,301\n/sale,/offers,temporary":                    "307",
-		"/old,/new,\n/sale,/offers,Temporary":                                       "307",
-		"from,to,type,code\n/old,/new,permanent,301\n/sale,/offers,temporary,302":   "302",
-		"from,to,status,code\n/old,/new,permanent,301\n/sale,/offers,temporary,302": "302",
-		"from,to,type,code\n/old,/new,permanent,301\n/sale,/offers,temporary,":      "307",
-		"from,to,note\n/old,/new,see the ticket\n/sale,/offers,permanent":           "301",
+		"from;to;type\n/old;/new;PERMANENT\n/sale;/offers;TEMPORARY":                      "307",
+		"from,to,status\n/old,/new,301\n/sale,/offers,temporary":                          "307",
+		"from,to,Redirect Type\n/old,/new,Permanent (301)\n/sale,/offers,Temporary (302)": "302",
+		"from,to,type\n/old,/new,Moved Permanently\n/sale,/offers,temp":                   "307",
+		"/old,/new,\n/sale,/offers,Temporary":                                             "307",
+		"from,to,type,code\n/old,/new,permanent,301\n/sale,/offers,temporary,302":         "302",
+		"from,to,status,code\n/old,/new,permanent,301\n/sale,/offers,temporary,302":       "302",
+		"from,to,type,code\n/old,/new,permanent,301\n/sale,/offers,temporary,":            "307",
+		"from,to,note\n/old,/new,see the ticket\n/sale,/offers,permanent":                 "301",
 	} {
 		ask, _ := load(t, file)
 		assert.Equal(t, "301 /new", ask("/old"), file)

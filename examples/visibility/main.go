@@ -11,9 +11,6 @@
 // the configuration, and then take their objects from -f or the demo. One that
 // has no configuration takes that of -f, but never that of the demo.
 //
-// Only sidecars and gateways obey exportTo, so a file in which that restricts an
-// entry is refused unless -data-plane says whose view is meant.
-//
 // Sidecar objects and discoverySelectors are not applied. If a file has any, a
 // note on standard error says so. There is also a note for a configuration of
 // an unknown kind, and for a group or kind in the wrong letter case. Istio reads

@@ -138,7 +138,7 @@ func (w *walker) follow(u rewrite.URL) (h hop, next rewrite.URL, ok bool) {
 		again, _ := w.find(withQuery)
 		return h, next, again.Location != ""
 	}
-	isForOwnSite := u.Host == "" && movesBelowItself(u.Path, next.Path) // which a move to another site hardly does
+	isForOwnSite := u.Host == "" && movesBelowItself(strings.ToLower(u.Path), strings.ToLower(next.Path)) // which a move to another site hardly does
 	return h, next, w.list.rules[h.rule].target.keepsDomain || isForOwnSite || w.servesToo(next.Host, u.Host)
 }
 
@@ -198,6 +198,8 @@ func (w *walker) reportGrowth(trail []hop) {
 		for _, h := range trail[start+1 : len(trail)-1] {
 			w.reported[h.rule] = true // its own walk would find the same loop with another query
 		}
+	case first.url.Host == "" && last.url.Host != "":
+		remedy += ", or give the rule a Host if this list does not serve " + quote(last.url.Host)
 	}
 	w.report(first.rule, fmt.Errorf("the redirects from %v%s come back to this rule more than %d times, after which browsers give up: %s",
 		first, w.client.clause(), maxRedirects, remedy))

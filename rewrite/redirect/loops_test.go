@@ -16,6 +16,7 @@ func TestLintFollowsAFolderThatMovesBelowItselfToItsHost(t *testing.T) {
 		isEndless bool
 	}{
 		{redirect.Rule{Path: `^/thanks/(.*)`, To: site + "/thanks/tools/$1"}, true},
+		{redirect.Rule{Path: `(?i)^/thanks/(.*)`, To: site + "/thanks/tools/$1"}, true},
 		{redirect.Rule{Path: `^/a/thanks/(.+)$`, To: site + "/a/thanks/en/tools/$1"}, true},
 		{redirect.Rule{Path: `^/thanks(/.*)?$`, To: site + "/thanks/tools$1"}, true},
 		{redirect.Rule{Path: `^/thanks/(.*)`, Unless: []string{`^/thanks/tools/`}, To: site + "/thanks/tools/$1"}, false},
@@ -29,7 +30,7 @@ func TestLintFollowsAFolderThatMovesBelowItselfToItsHost(t *testing.T) {
 		list, err := redirect.Compile([]redirect.Rule{c.rule}, nil)
 		require.NoError(t, err)
 		if c.isEndless {
-			assert.ErrorContains(t, list.Lint(), "exempt its own targets with Unless", c.rule.Path)
+			assert.ErrorContains(t, list.Lint(), `with Unless, or give the rule a Host if this list does not serve "club.example"`, c.rule.Path)
 		} else {
 			assert.Empty(t, list.Lint(), c.rule)
 		}

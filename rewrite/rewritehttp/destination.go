@@ -1,7 +1,5 @@
 package rewritehttp
 
-// Giving the second URL of WebDAV's COPY and MOVE the same rewrites as the first.
-
 import (
 	"fmt"
 	"net/http"
@@ -14,7 +12,7 @@ import (
 
 var errDestination = fmt.Errorf("rewritehttp: the header Destination leads outside the path that is served: %w", rewrite.ErrRefused)
 
-// withMappedDestination returns the request to send for r, as ProxyTransport describes.
+// withMappedDestination gives the second URL of WebDAV's COPY and MOVE the rewrites of the first, as ProxyTransport describes.
 func withMappedDestination(r *http.Request) (*http.Request, error) {
 	rec := httpcopy.RecordOf(r)
 	if !httpcopy.IsCopyOrMove(r) || rec == nil || !rec.HasClientsDestination(r) {
@@ -22,23 +20,21 @@ func withMappedDestination(r *http.Request) (*http.Request, error) {
 	}
 	isTold := httpcopy.PublicKinds(r).Has(rewrite.MapLocation) || len(r.Header[forwardedPrefix]) > 0 || hasPathHeader(r.Header)
 	// The folder is the backend's path for the client's prefix. It is "/" if nothing has been added, and "" if it is not known.
-	prefix := prefixOf(rec)
-	folder, isKnown := mapForward(Inverse(r), rec, prefix+"/")
+	prefix, inverse := prefixOf(rec), Inverse(r)
+	folder, _ := mapForward(inverse, rec, prefix+"/")
 	if folder == "/" && prefix == "" { // the path has not changed
 		return r, nil
 	}
-	if hop := rec.Mount().Hop(); !isKnown && hop != nil && !hop.HasBase() && (isTold || strings.HasSuffix(rec.First().Before.Path, rec.NewPath)) {
-		folder = "/" // a rule that cannot be undone has only removed something, or the backend knows what it has done
-	}
 	mapped := r.Clone(r.Context())
 	for i, value := range r.Header[destination] {
-		to, isMapped := mapForward(Inverse(r), rec, value)
-		climbs := escape.CountDots(httpcopy.PathOf(value), "/", value).HasParent() // some servers take "#" for a part of the path
+		to, isMapped := mapForward(inverse, rec, value)
+		// nginx reads //host/a as a path, and some servers take "#" for a part of one.
+		isDisputed := strings.HasPrefix(value, "//") || escape.CountDots(httpcopy.PathOf(value), "/", value).HasParent()
 		switch {
-		case isMapped && !isTold && !climbs:
+		case isMapped && !isTold && !isDisputed:
 			mapped.Header[destination][i] = to
 		case folder == "/": // there is none to leave
-		case !isTold, climbs, !liesBelow(value, strings.TrimSuffix(folder, "/")):
+		case !isTold, isDisputed, !liesBelow(value, strings.TrimSuffix(folder, "/")):
 			return r, errDestination
 		}
 	}

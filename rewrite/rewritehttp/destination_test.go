@@ -21,14 +21,15 @@ import (
 )
 
 // copyingProxies returns a function that makes proxies to a backend which answers with its path and the Destination.
-func copyingProxies(t *testing.T) func(base string) *httputil.ReverseProxy {
+func copyingProxies(t *testing.T) (to func(base string) *httputil.ReverseProxy, address string) {
 	backend := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		io.WriteString(w, r.URL.EscapedPath()+" to "+strings.Join(r.Header["Destination"], " and "))
 	}))
 	t.Cleanup(backend.Close)
+	address = backend.Listener.Addr().String()
 	return func(base string) *httputil.ReverseProxy {
-		return rewritehttp.NewProxy(&url.URL{Scheme: "http", Host: backend.Listener.Addr().String(), Path: base})
-	}
+		return rewritehttp.NewProxy(&url.URL{Scheme: "http", Host: address, Path: base})
+	}, address
 }
 
 func copyTo(t *testing.T, h http.Handler, line string, destinations ...string) string {
@@ -47,11 +48,14 @@ func settingHeader(proxy *httputil.ReverseProxy, name, value string) http.Handle
 }
 
 func TestADestinationGetsTheRewritesOfItsRequest(t *testing.T) {
-	to := copyingProxies(t)
+	to, address := copyingProxies(t)
 	mount, tenant, plain := rewritehttp.Mount, to("/t/acme"), to("")
-	byHand := &httputil.ReverseProxy{Transport: rewritehttp.NewProxyTransport(), Rewrite: tenant.Rewrite, ErrorHandler: tenant.ErrorHandler}
+	byHand := &httputil.ReverseProxy{Transport: rewritehttp.NewProxyTransport(), ErrorHandler: tenant.ErrorHandler}
+	byHand.Rewrite = func(pr *httputil.ProxyRequest) {
+		rewritehttp.SetUpstream(pr, &url.URL{Scheme: "http", Host: address, Path: "/t/acme"})
+	}
 	behindBalancer := rewritehttp.TrustHTTPS(mount("/a", mount("/dav", tenant)), func(*http.Request) bool { return true })
-	byExpression := rewritehttp.Handler(rules(rewrite.ReplacePathRegex("^/(dav|files)/(.*)", "/$2")), nil, plain)
+	byExpression := rewritehttp.Handler(rules(rewrite.ReplacePathRegex("^/(dav|files)/(.*)", "/t/acme/$2")), nil, rewritehttp.Public(plain))
 	mapsItself := editing(plain, func(r *http.Request) { r.Header.Set("Destination", "/dav/b") })
 	overriding := editing(tenant, func(r *http.Request) { r.Method = "MOVE" })
 	for i, c := range []struct {
@@ -63,6 +67,9 @@ func TestADestinationGetsTheRewritesOfItsRequest(t *testing.T) {
 		{tenant, "COPY /a", "t/globex/x", "400"},
 		{tenant, "COPY /a", "/../globex/x", "400"},
 		{tenant, "COPY /a", "/b#/../../globex/x", "400"},
+		{tenant, "COPY /a", "//shop.example/b", "400"},
+		{byExpression, "COPY /dav/a", "/t/globex/x", "400"},
+		{byHand, "COPY /a", "t/globex/x", "400"},
 		{tenant, "COPY /a", "http://other.example/b", "400"},
 		{tenant, "POST /a", "queue", "/t/acme/a to queue"},
 		{byHand, "COPY /a", "/b", "/t/acme/a to /t/acme/b"},
@@ -78,7 +85,6 @@ func TestADestinationGetsTheRewritesOfItsRequest(t *testing.T) {
 		{mount("/dav", plain), "COPY /dav/a", "/dav/dav/b", "/a to /dav/b"},
 		{mount("/dav", plain), "COPY /dav/a", "stew?rev=1", "/a to stew?rev=1"},
 		{mount("/dav", plain), "COPY /dav/a", "/photos/stew", "/a to /photos/stew"},
-		{byExpression, "COPY /dav/a", "stew", "/a to stew"},
 
 		// The program has changed the header.
 		{mount("/dav", mapsItself), "COPY /dav/a", "/dav/dav/b", "/a to /dav/b"},
@@ -98,10 +104,11 @@ func TestADestinationGetsTheRewritesOfItsRequest(t *testing.T) {
 }
 
 func TestNoDestinationLeavesTheFolderOfItsTarget(t *testing.T) {
-	random, tenant := testseed.Rand(t, 3, 4), copyingProxies(t)("/t/acme")
+	to, _ := copyingProxies(t)
+	random, tenant := testseed.Rand(t, 3, 4), to("/t/acme")
 	pieces := []string{"/t/acme", "/t/globex", "/dav", "/x", "/", "..", "/..", "%2e", "%2F", `\`, ";", "?", "#", "@"}
 	decode := strings.NewReplacer("%2e", ".", "%2F", "/", `\`, "/", "%5C", "/").Replace
-	origin, parameters := regexp.MustCompile(`^(http:)?//[^/?#]*`), regexp.MustCompile(`;[^/]*`)
+	origin, parameters := regexp.MustCompile(`^http://[^/?#]*`), regexp.MustCompile(`;[^/]*`)
 	for range 1500 {
 		var h http.Handler = tenant
 		prefix, stack := "", ""

@@ -21,7 +21,7 @@ import (
 
 // ModifyResponse returns a function for httputil.ReverseProxy.ModifyResponse
 // that maps back Location, Content-Location, Refresh and Set-Cookie. It also maps HX-Redirect, Turbolinks-Location
-// and the links in Link with the relation next, prev, first or last, unless their path has the removed prefix anywhere.
+// and the links in Link with the relation next, prev (or previous), first or last, unless their path has the removed prefix anywhere.
 // Other links are mapped only if they have the backend's address. It removes values that [rewrite.Inverse] rejects,
 // and Alt-Svc, which would send clients past the proxy. To offer an Alt-Svc of your own, set it after the call, or in a middleware.
 //
@@ -174,7 +174,7 @@ var defaultHeaders = headerList{
 // turnsPage reports whether text has a relation that clients follow like a redirect. It may be a whole value of Link.
 func turnsPage(text string) bool {
 	for word := range strings.FieldsFuncSeq(text, func(c rune) bool { return strings.ContainsRune(" \t\"=,;", c) }) {
-		if slices.ContainsFunc([]string{"next", "prev", "first", "last"}, func(relation string) bool { return strings.EqualFold(word, relation) }) {
+		if slices.ContainsFunc([]string{"next", "prev", "previous", "first", "last"}, func(relation string) bool { return strings.EqualFold(word, relation) }) {
 			return true
 		}
 	}

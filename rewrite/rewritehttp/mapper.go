@@ -183,8 +183,8 @@ func (m *mapper) levelAfter(level httpcopy.Level, outcome inspect.Outcome, isKep
 // for one route alone, so the places outside it get to map what this one cannot.
 func (m *mapper) isBehindMount() bool { return m.record.Mount().IsLatestRewrite(m.record) }
 
-// givenSegments returns the beginning that mapping has given a path: the prefix, and any segments up to one that the
-// original does not have there. That is /docs if /a has become /docs/a, but /docs/docs if /docs/a has become /docs/docs/a.
+// givenSegments returns the fewest whole segments at the start of mapped that include the prefix, and with which original
+// does not begin. That is /docs if /a has become /docs/a, but /docs/docs if /docs/a has become /docs/docs/a.
 func (m *mapper) givenSegments(original, mapped string, outcome inspect.Outcome) string {
 	if outcome != inspect.Derived || mapped == original {
 		return ""

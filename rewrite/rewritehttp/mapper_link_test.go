@@ -36,6 +36,8 @@ func TestWhatAClientFollowsGetsEachPrefixOnce(t *testing.T) {
 		{"Link", `</next>; title="; rel=next"; rel=canonical, </b>; rel=next-archive, </c>; rel=help; rel=next`, ""},
 		{"HX-Redirect", "/home", "/team/desk/home"},
 		{"HX-Redirect", "/team/desk/home", ""},
+		{"HX-Redirect", "/team/desk/100%", ""},
+		{"Link", `</tags>; rel=previous`, `</team/desk/tags>; rel=previous`},
 		{"Turbolinks-Location", "http://shop.example/home", "http://shop.example/team/desk/home"},
 	} {
 		name, want, app := c[0], c[2], sendingHeader(c[0], c[1])

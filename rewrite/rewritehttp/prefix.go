@@ -65,7 +65,7 @@ func pathLiesBelow(path, prefix string) bool {
 
 // hasSegments reports whether an escaped path has those of a prefix anywhere. It is false for an empty prefix.
 func hasSegments(path, prefix string) bool {
-	path, _ = url.PathUnescape(path)
-	prefix, _ = url.PathUnescape(prefix)
-	return prefix != "" && strings.Contains(path+"/", prefix+"/")
+	decoded, _ := url.PathUnescape(path) // which is "" if that fails
+	name, _ := url.PathUnescape(prefix)
+	return prefix != "" && (strings.Contains(path+"/", prefix+"/") || strings.Contains(decoded+"/", name+"/"))
 }

@@ -55,15 +55,15 @@ func NewProxyTransport() *ProxyTransport {
 // If rules or the target have changed the path of a COPY or MOVE, it maps its Destination in the same way, through all mounts.
 // It refuses one that it cannot map, unless only a prefix was removed. It leaves alone a header that you have changed since the
 // first mount or rewrite. A backend that is told its prefix, by [Public], X-Forwarded-Prefix or a header such as
-// X-Script-Name, gets the client's own Destination, but only if that lies below what has been added to the path.
+// X-Script-Name, gets it unchanged, and the request is refused if it lies outside what the target or a rule has added.
 //
 // It sends the first message of a login by NTLM on an HTTP/1 connection of its own. After a 401, that waits for the
 // last message for ten seconds, or until 1,024 later logins have begun. It has to come on the same connection of the client,
 // and to go to the same server. Logins that overlap can still fail if the client closes its connection after each message,
 // as nginx does by default, if Protocols lacks HTTP/1, or if all connections of your listener have one LocalAddr pointer.
 //
-// To pass interim responses on, give the proxy the field Transport instead, which does none of this. Then set the headers of
-// your middleware in ModifyResponse, and do not put the proxy inside a TimeoutHandler, which would turn an error into 200.
+// To pass interim responses on, give the proxy the field Transport instead, which does none of this, and so lets a Destination leave its folder.
+// Then set the headers of your middleware in ModifyResponse, and do not put the proxy inside a TimeoutHandler, which would turn an error into 200.
 //
 // [the manual]: https://github.com/readdress/readdress/blob/main/docs/proxy-settings.md#time-limits
 type ProxyTransport struct {

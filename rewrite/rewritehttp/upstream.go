@@ -12,6 +12,7 @@ import (
 
 	"github.com/readdress/readdress/internal/serve/forward"
 	"github.com/readdress/readdress/internal/serve/httpcopy"
+	"github.com/readdress/readdress/rewrite"
 )
 
 // SetUpstream routes pr.Out to target, like ProxyRequest.SetURL: it sets the
@@ -49,6 +50,10 @@ func SetUpstream(pr *httputil.ProxyRequest, target *url.URL) {
 		return
 	}
 	restoreQuery(pr)
+	if httpcopy.IsCopyOrMove(pr.Out) && httpcopy.RecordOf(pr.Out) == nil { // without which a ProxyTransport would not know of target's path
+		u, _ := URL(pr.Out) // which is zero for an invalid one, and so maps nothing
+		*pr.Out = *pr.Out.WithContext(WithInverse(pr.Out, u, u, rewrite.Result{}).Context())
+	}
 	sendTo(pr, target)
 	withdrawH2C(pr.Out.Header)
 	forward.IsolateConnection(pr)

@@ -31,9 +31,9 @@ const (
 // escapedSlash matches an escape that JSON and YAML 1.2 have, but package yaml does not.
 var escapedSlash = regexp.MustCompile(`[^\\](?:\\\\)*\\/`)
 
-// jsonEscape matches a line whose first escape that package yaml lacks is one of JSON, which its group has. In single
-// quotes, that would be read as a backslash and further text.
-var jsonEscape = regexp.MustCompile(`^(?:[^\\]|\\[\\0abtnvfre "'N_LPxU]|\\u(?:[^dD]|[dD][0-7]))*(\\/|\\u[dD][89abAB]\w\w\\u[dD][c-fC-F]\w\w)`)
+// jsonEscape matches a line whose first faulty escape is one of JSON, which its group has. Single quotes would change its meaning.
+var jsonEscape = regexp.MustCompile(strings.ReplaceAll(`^(?:[^"']|'[^']*'|"VALID")*"VALID(\\/|\\u[dD][89abAB]\w\w\\u[dD][c-fC-F]\w\w)`,
+	"VALID", `(?:[^"\\]|\\[\\0abtnvfre "'N_LPxU]|\\u(?:[^dD]|[dD][0-7]))*`))
 
 var remedies = []remedy{
 	{"found incompatible YAML document", "remove the line %YAML, because only version 1.1 is read, as in Kubernetes", nil},

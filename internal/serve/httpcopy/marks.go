@@ -29,8 +29,7 @@ func (rec *Record) Goal() (level Level) {
 type Mark struct {
 	Path, Origin Level
 	IsOfBackend  bool // it is a cookie from a backend's own header
-	// Segments is the beginning that mapping has given its path, or "". If a caller renames /shop/login, or a cookie, any
-	// value of that header below /shop has the same level for its path.
+	// Segments is what mapping has put in front of its path, or "". A renamed value below that has the same level.
 	Segments string
 }
 

@@ -29,19 +29,19 @@ func (c columns) isRead(column int) bool {
 	return column == c.from || column == c.to || column == c.status || column == c.words
 }
 
-// statusText matches a status as 301, 301.0 or "301 Moved Permanently".
-var statusText = regexp.MustCompile(`^([34]\d\d)(?:[.,]0+| [\pL ()-]+)?$`)
+// statusText matches a status as 301, 301.0, "301 Moved Permanently" or "Temporary (302)".
+var statusText = regexp.MustCompile(`^(?:[\pL ]+ \()?([34]\d\d)(?:\)|[.,]0+| [\pL ()-]+)?$`)
 
 func isStatus(cell string) bool { return statusText.MatchString(cell) }
 
 // statusWord matches the words that some tools write in place of a status.
-var statusWord = regexp.MustCompile(`(?i)^(?:temporary|permanent)$`)
+var statusWord = regexp.MustCompile(`(?i)^(?:moved )?(temp|perm)(?:orary|orarily|anent|anently)?(?: redirect)?$`)
 
 // statusOf returns the status of a row, in which a number wins over a word. That of "permanent" is the default.
 func (c columns) statusOf(r row) string {
 	cell := cmp.Or(r.cell(c.status), r.cell(c.words))
-	if statusWord.MatchString(cell) {
-		return map[string]string{"temporary": "307"}[strings.ToLower(cell)]
+	if word := statusWord.FindStringSubmatch(cell); word != nil {
+		return map[string]string{"temp": "307"}[strings.ToLower(word[1])]
 	}
 	return statusText.ReplaceAllString(cell, "$1")
 }

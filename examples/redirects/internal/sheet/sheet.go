@@ -51,7 +51,7 @@ func Read(data []byte) (list List, faults []error) {
 // The group is set for a switch.
 var narrowing = regexp.MustCompile(`^(?:from|old|source|src|origin|original|request|match|url|is)*` +
 	`(?:query(?:string|params?|parameters?)?|(?:host|(?:sub)?domain)(?:name)?s?|((?:en|dis)abled?|(?:in)?active)(?:yn|yesno)?|` +
-	`(?:date)?(?:(?:start|begin|end|expire)s?|expiry|expiration|(?:valid|active)(?:from|to|until))(?:date|time|at|on)*)$`)
+	`(?:date)?(?:(?:start|begin|end|expire)s?|expiry|expiration|(?:valid|active)(?:from|to|until)|(?:from|to)date)(?:date|time|at|on|utc)*)$`)
 
 // switchedOff matches the name of a switch and a cell that turns its row off.
 var switchedOff = regexp.MustCompile(`(?i)^(?:(?:enabled?|active) (?:false|no?|0|off)|(?:disabled?|inactive) (?:true|y|yes|1|on))$`)
@@ -72,7 +72,7 @@ func (s sheet) checkNarrowing(c columns) (faults []error) {
 		}
 		if slices.ContainsFunc(s.list, narrows) && slices.ContainsFunc(s.list, isNotInAddress) {
 			faults = append(faults, fmt.Errorf("line %d: the column %q seems to limit its rows, but is not read: "+
-				"delete the rows that are not in force, move each host or query into its old address, and then remove the column", s.header.line, name))
+				"delete the rows that are not in force, move any host or query into its old address, and then remove the column", s.header.line, name))
 		}
 	}
 	return faults
