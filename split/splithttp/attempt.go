@@ -15,8 +15,6 @@ import (
 	"github.com/readdress/readdress/rewrite"
 )
 
-const maxReceivers = 3 // of one request, so that one which crashes its server cannot reach all
-
 // An attempt sends a request to one server, and passes it on after a failure. It has all it needs in one allocation.
 type attempt struct {
 	request
@@ -27,8 +25,8 @@ type attempt struct {
 	in    http.Request // a copy of the original, with the trace
 
 	// If a server crashes on a reused connection, net/http may dial again, so the first two can both hold.
-	wasConnected, isDialing  atomic.Bool
-	hasResponse, hasPassedOn bool
+	wasConnected, isDialing atomic.Bool
+	hasResponse, hasEnded   bool
 }
 
 func (r request) send(w http.ResponseWriter, t turn) {
@@ -46,9 +44,10 @@ func (r request) send(w http.ResponseWriter, t turn) {
 	a.proxy.ServeHTTP(w, &a.in)
 }
 
-// end takes the attempt out of its server's active requests. One that has passed the request on has done so already.
+// end takes the attempt out of its server's active requests, unless it has done so before passing the request on.
 func (a *attempt) end() {
-	if !a.hasPassedOn {
+	if !a.hasEnded {
+		a.hasEnded = true
 		a.pool.locked(func() { a.turn.active-- })
 	}
 }
@@ -96,16 +95,16 @@ const (
 // classify takes the first cause that holds.
 func (a *attempt) classify(out *http.Request, err error) failure {
 	_, isTooLarge := errors.AsType[*http.MaxBytesError](err)
-	switch hasEnded := out.Context().Err() != nil; {
+	switch isOver := out.Context().Err() != nil; {
 	case a.hasResponse:
 		return afterResponse
 	case isTooLarge, errors.Is(err, rewrite.ErrRefused), httpcopy.RefusalOf(out) != nil, a.body != nil && a.body.isBroken.Load():
 		return badRequest
-	case hasEnded && !a.isDialing.Load() && !a.wasConnected.Load():
+	case isOver && !a.isDialing.Load() && !a.wasConnected.Load():
 		return badRequest
-	case hasEnded && a.isDialing.Load() && time.Since(a.turn.began) >= time.Second:
+	case isOver && a.isDialing.Load() && time.Since(a.turn.began) >= time.Second:
 		return leftSlowDial
-	case hasEnded:
+	case isOver:
 		return clientLeft
 	case a.isDialing.Load():
 		return notConnected
@@ -124,7 +123,7 @@ func (a *attempt) fail(w http.ResponseWriter, out *http.Request, err error) {
 	var next turn
 	a.pool.locked(func() {
 		a.turn.noteFailure(kind, cause)
-		if a.mayGoOn(kind, out) {
+		if a.spendTry(kind, out) {
 			next = a.turnAfter(a.turn.health)
 		}
 	})
@@ -136,19 +135,18 @@ func (a *attempt) fail(w http.ResponseWriter, out *http.Request, err error) {
 		a.turn.logf("splithttp: trying another server, because %v has failed: %v", a.turn.server, cause)
 	}
 	a.end()
-	a.hasPassedOn = true
 	a.request.send(w, next) // a new attempt, with a copy of the request's state
 }
 
-// mayGoOn counts the servers that may have received the request, and reports whether another may get it.
-func (a *attempt) mayGoOn(kind failure, out *http.Request) bool {
+// spendTry counts this server if it may have received the request, and reports whether another may get it.
+func (a *attempt) spendTry(kind failure, out *http.Request) bool {
 	switch {
 	case kind == notConnected && !a.wasConnected.Load(): // no server has seen it, so any method may go on
 		return a.body == nil || !a.body.isClaimed.Load()
 	case kind == notConnected, kind == brokeOff:
 		a.receiversLeft--
 	case kind == timedOut && !a.turn.hasServedOthers(): // or else it is the request that is slow, here as elsewhere
-		a.receiversLeft = min(a.receiversLeft-1, 1)
+		a.receiversLeft = min(a.receiversLeft-1, 1) // one more at most
 	default:
 		return false
 	}

@@ -14,22 +14,22 @@
 //     on once at most, and only if its server has answered no other request meanwhile.
 //
 // Nothing else is sent twice. An [http.Transport], however, repeats an idempotent request to the same server if a
-// connection fails that it has used before. A request changes its version only if each server of that is paused, out
-// or has failed it, and never to one that is Invalid or has the weight 0.
+// connection fails that it has used before. A request changes its version only if all servers of that version are paused,
+// taken out by [Pool.SetOut] or have failed it, and never to one that is Invalid or has the weight 0.
 //
 // # Servers that are passed over
 //
-// The servers of a version take turns, beginning with a random one. An answer is any response, except a 5xx from the
-// third in a row on. That server is failing, and no other is passed over in its favor. A server's debt is the number
-// of requests that it has got since its last answer. If it owes two more than another, it is passed over, except for
-// a single request after each wait. That is a second, and doubles up to ten while there is no response at all.
+// The servers of a version take turns, beginning with a random one. These words say which of them lose their turns:
 //
-// A server is paused while it cannot be reached, or since a client has left after waiting a second for a connection.
-// Its debt is then endless. Its wait stays a second while the others of its version are in trouble too. Apart from
-// those single requests, it gets one only if no version has anything else.
+//   - A server is failing from its third 5xx in a row. Such a response is no answer, and every other one is.
+//   - Its debt is the number of requests that it has got since its last answer.
+//   - It is paused if it cannot be reached, or if a client has left after waiting a second for a connection to it.
+//   - It is passed over if it is paused, or owes two more than another that is not failing.
+//   - It then gets a single request after each wait. That is a second, and doubles up to ten while there is no response.
 //
-// So a server that answers at once can get more than its share. The requests that a frozen one does get wait for the
-// transport's ResponseHeaderTimeout, or until their clients leave.
+// A paused server is tried each second if the others of its version are in trouble too. Otherwise it gets a request only if
+// no version has anything else. A server that answers at once can get more than its share. The requests that a frozen one
+// does get wait for the transport's ResponseHeaderTimeout, or until their clients leave.
 //
 // A login by NTLM, Negotiate or Kerberos belongs to its connection, and takes no turn. Its RemoteAddr chooses the version,
 // unless it has a user, and the server. It avoids one that has a [Status].Err or has been behind for a second, unless that

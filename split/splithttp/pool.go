@@ -141,7 +141,7 @@ func (p *Pool) Servers() (list []Status) {
 	defer p.mu.Unlock()
 	for _, v := range p.current().versions {
 		for _, s := range v.servers {
-			list = append(list, Status{s.name, v.name, s.active, s.isOut, s.reported})
+			list = append(list, Status{s.name, v.name, s.active, s.isOut, s.reportedFault})
 		}
 	}
 	return list

@@ -25,13 +25,13 @@ type request struct {
 	version  int       // the one that was picked first, or -1
 
 	tried         map[*health]bool // the servers that have failed
-	receiversLeft int              // how many more may receive the request
+	receiversLeft int              // how many more may receive it, so that one which crashes its server cannot reach all
 }
 
 var errNoServer = errors.New("splithttp: no version that may get the request has a server, or SetOut has taken all of them out")
 
 func (g *generation) ServeHTTP(w http.ResponseWriter, original *http.Request) {
-	r := request{generation: g, original: original, receiversLeft: maxReceivers}
+	r := request{generation: g, original: original, receiversLeft: 3}
 	if g.userOf != nil {
 		r.user = split.Hash(g.userOf(original))
 	}
@@ -69,10 +69,10 @@ func (r *request) turnDown(w http.ResponseWriter, status int, cause error) {
 	http.Error(w, http.StatusText(status), status)
 }
 
-// nextTurn chooses a server, under the lock. It looks for a usable one in the request's version, then in the
+// nextTurn chooses a server, under the lock. It looks for one that is not paused in the request's version, then in the
 // others by their weights, and then in the same order for any. The turn has no server if none is left.
 func (r *request) nextTurn() turn {
-	for _, worst := range []rank{usable, paused} {
+	for _, worst := range []rank{troubled, paused} {
 		chosen, lacks := r.version, func(v int) bool { return !r.versions[v].has(worst, r.tried) }
 		if lacks(chosen) {
 			chosen, _ = r.picker.PickExcept(r.user, lacks) // which is -1 after an error

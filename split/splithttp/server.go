@@ -23,15 +23,15 @@ type server struct {
 
 // A health is the state of a name, and outlives a generation. The package's comment defines the debt.
 type health struct {
-	address  atomic.Value // the string that its transport has last dialed, which unlike a URL no client can choose
-	active   int
-	isOut    bool
-	reported error // the fault that its log has been told of, until it is back
+	address       atomic.Value // the string that its transport has last dialed, which unlike a URL no client can choose
+	active        int
+	isOut         bool
+	reportedFault error // the fault that its log has been told of, until it is back
 
 	debt         int
 	isPaused     bool      // which makes the debt endless
 	owesSince    time.Time // when the debt began
-	unreported   error     // why a part of it is lost, which is reported when the server loses a turn
+	pendingFault error     // why a part of it is lost, which is reported when the server loses a turn
 	errorsInARow int       // how many of its latest responses were a 5xx
 	responses    uint64    // all that it has ever sent
 	wait         wait
@@ -40,15 +40,15 @@ type health struct {
 // A wait begins with each request. When it is over, even a server that is passed over keeps its next turn.
 type wait struct {
 	began     time.Time
-	doublings int
+	doublings int // one for each single request after a wait, until there is a response
 }
 
 func (w wait) isOver() bool {
-	return time.Since(w.began) >= min(time.Second<<min(w.doublings, 4), 10*time.Second)
+	return time.Since(w.began) >= min(time.Second<<min(w.doublings, 4), 10*time.Second) // 1, 2, 4, 8, 10, 10 and so on
 }
 
-func (h *health) isBehind(leastDebt int) bool { return h.isPaused || h.debt-2 >= leastDebt }
-func (h *health) mayBeBehind() bool           { return h.isBehind(0) }
+func (h *health) isBehind(leastDebt int) bool { return h.isPaused || h.debt-leastDebt >= 2 }
+func (h *health) mayBeBehind() bool           { return h.isBehind(0) } // as it would be beside a server without debt
 func (h *health) isOverdue() bool             { return h.debt > 0 && time.Since(h.owesSince) >= time.Second }
 func (h *health) isFailing() bool             { return h.errorsInARow >= 3 }
 
@@ -84,13 +84,13 @@ func (s *server) noteResponse(status int) {
 		s.errorsInARow = 0
 	}
 	if s.isFailing() {
-		s.unreported = errors.New("is failing: its last three responses were a 5xx")
+		s.pendingFault = errors.New("is failing: its last three responses were a 5xx")
 		return
 	}
-	s.debt, s.unreported = 0, nil
-	if s.reported != nil && !s.isPaused { // one that is stopping still answers its last requests
-		s.report(errors.New("is back"))
-		s.reported = nil
+	s.debt, s.pendingFault = 0, nil
+	if s.reportedFault != nil && !s.isPaused { // one that is stopping still answers its last requests
+		s.tell(errors.New("is back"))
+		s.reportedFault = nil
 	}
 }
 
@@ -98,32 +98,32 @@ func (t turn) noteFailure(kind failure, cause error) {
 	switch {
 	case kind == notConnected, kind == leftSlowDial:
 		if !t.isPaused {
-			t.report(fmt.Errorf("is paused: %w", cause))
+			t.reportedFault = t.tell(fmt.Errorf("is paused: %w", cause))
 		}
 		t.isPaused, t.wait.began = true, time.Now() // a dial can take longer than the wait
-	case t.hasServedOthers(): // so it no longer owes this turn
+	case kind == afterResponse, t.hasServedOthers(): // so it no longer owes this turn
 	case kind == badRequest: // it has had no chance to answer
 		t.debt--
 		if t.wait.began.Equal(t.began) { // no later request has begun a wait
 			t.wait = t.waitBefore
 		}
 	default:
-		t.unreported = fmt.Errorf("is silent: %w", cause)
+		t.pendingFault = fmt.Errorf("is silent: %w", cause)
 	}
 }
 
 // notePassedOver reports a fault once that is certain. A debt alone may be long polls.
 func (s *server) notePassedOver() {
-	if s.reported == nil && (s.unreported != nil || time.Since(s.owesSince) >= time.Minute) {
-		s.report(cmp.Or(s.unreported, errors.New("is silent: it has answered nothing for a minute")))
+	if s.reportedFault == nil && (s.pendingFault != nil || time.Since(s.owesSince) >= time.Minute) {
+		s.reportedFault = s.tell(cmp.Or(s.pendingFault, errors.New("is silent: it has answered nothing for a minute")))
 	}
 }
 
-// report tells the log, once the lock is free. The text of fault continues a sentence about the server.
-func (s *server) report(fault error) {
-	news := fmt.Errorf("splithttp: %v %w", s, fault)
+// tell returns news about the server, which the log gets once the lock is free. The text of what continues a sentence.
+func (s *server) tell(what error) error {
+	news := fmt.Errorf("splithttp: %v %w", s, what)
 	s.pool.afterwards = append(s.pool.afterwards, func() { s.logf("%v", news) })
-	s.reported = news
+	return news
 }
 
 func (s *server) logf(format string, args ...any) {

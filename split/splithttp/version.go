@@ -22,7 +22,7 @@ type rank int8
 const (
 	sound    rank = iota // nothing of the following holds
 	doubtful             // it has owed an answer for a second, or it is paused and has had no request for that long
-	usable               // it is failing, or behind another
+	troubled             // it is failing, or behind another
 	paused               // it is the last resort
 	excluded             // it is out, or the request has tried it
 )
@@ -36,7 +36,7 @@ func (s *server) rank(leastDebt int, tried map[*health]bool) rank {
 	case s.isPaused: // the rest of its wait holds only beside a sound server, or a rolling restart would leave none
 		return doubtful
 	case s.isFailing(), s.isBehind(leastDebt):
-		return usable
+		return troubled
 	case s.isOverdue():
 		return doubtful
 	}
@@ -54,12 +54,12 @@ func (v *version) leastDebt(tried map[*health]bool) int {
 	return least
 }
 
-// has reports whether the version is valid, and has a server of the rank worst or a better one.
+// has reports whether the version is valid, and has a server of the rank worst or a better one, debts aside.
 func (v *version) has(worst rank, tried map[*health]bool) bool {
 	return v.isValid && slices.ContainsFunc(v.servers, func(s *server) bool { return s.rank(math.MaxInt, tried) <= worst })
 }
 
-// choose returns the server whose turn it is, or else one of the best. login is as in a request.
+// choose returns the server whose turn it is, or else one of the best. The version must have one that is not excluded.
 func (v *version) choose(login uint64, tried map[*health]bool) *server {
 	if login != 0 {
 		return v.chooseForLogin(login, tried)
@@ -68,7 +68,7 @@ func (v *version) choose(login uint64, tried map[*health]bool) *server {
 		v.turns++
 		if s := v.at(v.turns); v.passesOver(s) {
 			s.notePassedOver()
-		} else if !s.isOut {
+		} else if !s.isOut { // one that is out loses its turn without a line in the log
 			return s
 		}
 	}
@@ -86,14 +86,15 @@ func (v *version) passesOver(s *server) bool {
 // chooseForLogin returns the same server for each message on a connection. A debt counts only after a second, since
 // it changes between two messages. Logins try a server in trouble only if other requests do not, as with Kerberos.
 func (v *version) chooseForLogin(hash uint64, tried map[*health]bool) *server {
+	const maxUntried = 15 * time.Second // longer than any wait
 	leastDebt := v.leastDebt(nil)
 	for i := range uint64(len(v.servers)) {
 		s := v.at(hash + i)
 		if v.passesOver(s) {
 			s.notePassedOver()
 		}
-		isAvoided := s.reported != nil || s.isBehind(leastDebt) && s.isOverdue()
-		if !s.isOut && !tried[s.health] && (!isAvoided || time.Since(s.wait.began) >= 15*time.Second) {
+		isAvoided := s.reportedFault != nil || s.isBehind(leastDebt) && s.isOverdue()
+		if !s.isOut && !tried[s.health] && (!isAvoided || time.Since(s.wait.began) >= maxUntried) {
 			return s
 		}
 	}

@@ -63,7 +63,7 @@ func (u *upload) treat(res *http.Response) (err error) {
 		case awaitUpload:
 			last = u.awaitEnd(deadline)
 		case holdPage:
-			last, err = answer.hold(res, func() bool { return false })
+			last, err = answer.hold(res, func() (shouldStop bool) { return false })
 		case holdForBackend:
 			last, err = answer.hold(res, isUploadOver)
 		case holdForClient:
@@ -100,11 +100,11 @@ func (u *upload) awaitEnd(deadline time.Time) outcome {
 		}
 		hasMoved := u.await(func() bool { return u.total != total || u.isReading != wasReading }, min(pause, time.Until(deadline)))
 		switch {
-		case !hasMoved && wasReading:
+		case !hasMoved && wasReading: // the read has got nothing
 			return clientPaused
-		case !hasMoved && total > 0 && u.failure == nil:
+		case !hasMoved && total > 0 && u.failure == nil: // the transport has sent a part, and asks for no more
 			return backendPaused
-		case !hasMoved, time.Now().After(deadline):
+		case !hasMoved, time.Now().After(deadline): // the upload was never invited, has failed, or takes too long
 			return gaveUp
 		}
 	}
@@ -128,11 +128,11 @@ type earlyAnswer struct {
 	freeSlot func()       // takes it out of largePages; nil if it is not counted
 }
 
-// hold reads the body ahead, and gives res a Content-Length if it is whole. It asks givesUp only between reads, since
+// hold reads the body ahead, and gives res a Content-Length if it is whole. It asks shouldStop only between reads, since
 // nothing can interrupt one, and one in the background could write the trailers while httputil reads them.
-func (a *earlyAnswer) hold(res *http.Response, givesUp func() bool) (_ outcome, err error) {
+func (a *earlyAnswer) hold(res *http.Response, shouldStop func() bool) (_ outcome, err error) {
 	buffer := make([]byte, 8<<10)
-	for n := 0; err == nil && a.reserveRoom() && !givesUp(); {
+	for n := 0; err == nil && a.reserveRoom() && !shouldStop(); {
 		n, err = a.body.Read(buffer)
 		a.held.Write(buffer[:n])
 	}
@@ -148,8 +148,11 @@ func (a *earlyAnswer) hold(res *http.Response, givesUp func() bool) (_ outcome, 
 
 // reserveRoom reports whether more may be held, and takes a slot in largePages if that needs one.
 func (a *earlyAnswer) reserveRoom() bool {
+	if a.held.Len() >= maxHeldPage {
+		return false
+	}
 	if a.held.Len() <= maxSmallPage || a.freeSlot != nil {
-		return a.held.Len() < maxHeldPage
+		return true
 	}
 	count := largePages.Add(1)
 	if count > maxLargePages {
@@ -174,7 +177,7 @@ func (a *earlyAnswer) Close() error {
 	if a.freeSlot != nil {
 		a.freeSlot()
 	}
-	u, why := a.upload, answerIsSent
+	u, why := a.upload, answerIsSent  // the server would close the connection on a client that is still sending
 	if u.length >= 0 && !u.in.Close { // the server then gives the client time to read before it closes the connection
 		why = attemptIsOver
 	}

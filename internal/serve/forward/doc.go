@@ -13,7 +13,7 @@
 // The transport reads the exchange's requestBody, which reads the upload, perhaps through a wrapper of the caller's.
 // An upload has one stage:
 //
-//	unread, betweenAttempts -> flowing           a read begins, or a response shows that this backend has the request
+//	unread, betweenAttempts -> flowing           a read begins, a response arrives, or Abandon rules out another attempt
 //	flowing                 -> complete          the transport has got the last byte
 //	complete                -> flowing           a further read gets no EOF, as when a stored body has been rewound
 //	flowing                 -> stopped           upload.end is called, and discards the rest

@@ -2,6 +2,7 @@ package forward
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"io"
 	"net"
@@ -48,7 +49,7 @@ type exchange struct {
 	outerGotConn func(httptrace.GotConnInfo) // the hook of the given request, or nil
 	began        time.Time                   // from which the other times are counted
 	request      *requestBody                // nil if there is none
-	response     responseBody
+	response     responseBody                // set once, before state.response leaves waiting
 
 	monitor
 	state          state
@@ -62,16 +63,22 @@ func newExchange(s Sender, r *http.Request) *exchange {
 	s.MaxSenderPause, s.MaxReceiverPause = cmp.Or(s.MaxSenderPause, defaultSenderPause), cmp.Or(s.MaxReceiverPause, defaultReceiverPause)
 	x, ctx := &exchange{Sender: s, given: r, sent: *r, began: time.Now()}, r.Context()
 	x.state = state{request: done, hasServer: ctx.Value(http.ServerContextKey) != nil, isHTTP1: r.ProtoMajor < 2}
-	x.trace.GotFirstResponseByte = x.gotFirstByte
 	x.sent.Close = r.Close || takeSuspect(s.Transport, r)
 	if hasBody(r) {
-		ctx = x.addRequestBody()
+		ctx = x.addRequestBody() // which sets hooks of the trace too
 	}
-	x.sent = *x.sent.WithContext(httptrace.WithClientTrace(ctx, &x.trace))
-	x.trace.Got1xxResponse = s.Interim                           // in place of the hooks that WithClientTrace has just taken over
-	x.outerGotConn, x.trace.GotConn = x.trace.GotConn, x.gotConn // a pool has one too, and joining them would allocate
+	x.installTrace(ctx)
 	x.update(func() { x.dueAt, x.timer = defaultSenderPause, time.AfterFunc(defaultSenderPause, x.tick) })
 	return x
+}
+
+// installTrace gives the request that is sent its context. WithClientTrace joins the hooks that are set by then with those
+// of the given request. One that is set afterwards replaces that of the given request.
+func (x *exchange) installTrace(ctx context.Context) {
+	x.trace.GotFirstResponseByte = x.gotFirstByte
+	x.sent = *x.sent.WithContext(httptrace.WithClientTrace(ctx, &x.trace))
+	x.trace.Got1xxResponse = x.Interim
+	x.outerGotConn, x.trace.GotConn = x.trace.GotConn, x.gotConn // a pool has one too, and joining them would allocate
 }
 
 func (x *exchange) run() (*http.Response, error) {

@@ -20,6 +20,13 @@ const (
 )
 
 // A requestBody tells the clock who is waited for. Between two reads, the transport is writing to the backend.
+// Four methods have a part in its end:
+//
+//	method         is called by                        and
+//	Close          the transport, and end              takes the body back from the transport
+//	releaseIfDue   Close, and noteAnswer               closes the given body, once the transport cannot need it again
+//	end            the exchange, when it is over       calls Close, and readies the upload for the next attempt
+//	interrupt      the clock, when it has given up     ends a read from the client that is pending
 type requestBody struct {
 	x      *exchange
 	upload *upload                 // nil if there is none
@@ -29,7 +36,7 @@ type requestBody struct {
 	source       io.Reader // the body of the given request, after any bytes that are being repeated
 	custody      custody
 	invitation   invitation
-	isRepeatable bool   // kept has all that has been read, and no HTTP/1 backend has got the header
+	isRepeatable bool   // kept has all that has been read, no HTTP/1 backend has got the header, and no response has come
 	kept         []byte // at most maxReplay bytes, and only for HTTP/2
 }
 
@@ -41,7 +48,8 @@ func (x *exchange) addRequestBody() context.Context {
 	ctx, cancel := context.WithCancelCause(r.Context())
 	b := &requestBody{x: x, source: r.Body, cancel: cancel, isRepeatable: true}
 	// The caller's transport may have wrapped the upload. If the address differs too, it is sending a mirror instead.
-	if u := uploadOf(r); u != nil && (r.Body == u || r.URL.Host == u.address) {
+	u := uploadOf(r)
+	if isSameUpload := u != nil && (r.Body == u || r.URL.Host == u.address); isSameUpload {
 		b.upload = u
 		u.latest.Store(x)
 	}
@@ -58,7 +66,7 @@ func (x *exchange) addRequestBody() context.Context {
 func (b *requestBody) Read(p []byte) (int, error) {
 	var source io.Reader
 	b.x.move(func() {
-		b.awaitInvitation()
+		b.awaitLeaveToRead()
 		if b.custody == withTransport {
 			source, b.x.state.request = b.source, reading
 		}
@@ -110,19 +118,23 @@ func (b *requestBody) rewind() (io.ReadCloser, error) {
 func (b *requestBody) noteAnswer(status int) {
 	b.x.update(func() {
 		b.isRepeatable, b.kept = false, nil
-		b.answerInvitation(status)
+		b.noteFinalStatus(status)
 	})
+	// The transport is about to read the upload, but the response can overtake that. A wrapper may never read it at all.
 	if u, isDirect := b.x.given.Body.(*upload); isDirect && u.isHTTP1() && !expects100(b.x.given) {
-		u.claim() // the transport is about to read it, but the response can overtake that
+		u.claim()
 	}
 	b.releaseIfDue()
 }
 
-// Close takes the body back from the transport, unless it is released already. Only releaseIfDue closes the source.
+// Close waits briefly for a read that is just ending, so that the request can still be repeated.
 func (b *requestBody) Close() error {
 	x := b.x
-	x.move(func() { b.custody = max(b.custody, givenBack) })
-	// A read that is just ending can still be repeated, so it gets a moment before it is interrupted.
+	x.move(func() {
+		if b.custody == withTransport {
+			b.custody = givenBack
+		}
+	})
 	x.update(func() {
 		x.await(func() bool { return x.state.request != reading || x.state.response != waiting }, maxWaitForLastRead)
 	})
@@ -159,7 +171,6 @@ func (b *requestBody) end() {
 	b.cancel(nil)
 }
 
-// interrupt ends the pending read of an exchange that the clock has given up.
 func (b *requestBody) interrupt() {
 	if b.upload != nil {
 		b.upload.end(requestIsOver)

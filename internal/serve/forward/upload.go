@@ -97,13 +97,14 @@ func (u *upload) hasBytes() bool       { return u.holds(func() bool { return u.t
 
 // hasSubstitute reports whether the transport reads a body of the caller's, which need not come from the client at all.
 func (u *upload) hasSubstitute() bool {
-	return reflect.TypeOf(u.source) != reflect.TypeOf(u.in.Body) || isComparable(u.source) && u.source != u.in.Body
+	isOtherType := reflect.TypeOf(u.source) != reflect.TypeOf(u.in.Body)
+	return isOtherType || isComparable(u.source) && u.source != u.in.Body // which would panic for a struct with a slice
 }
 
 type from []stage
 
-// enter goes to the next stage if the upload is in one of the given ones. The caller has the lock.
-func (u *upload) enter(these from, next stage) {
+// shiftLocked goes to the next stage if the upload is in one of the given ones. The caller has the lock.
+func (u *upload) shiftLocked(these from, next stage) {
 	if !slices.Contains(these, u.stage) {
 		return
 	}
@@ -115,11 +116,11 @@ func (u *upload) enter(these from, next stage) {
 	u.stage = next
 }
 
-// shift is enter for a caller without the lock. It returns the stage that the upload was in.
+// shift is shiftLocked for a caller without the lock. It returns the stage that the upload was in.
 func (u *upload) shift(these from, next stage) (was stage) {
 	u.update(func() {
 		was = u.stage
-		u.enter(these, next)
+		u.shiftLocked(these, next)
 	})
 	return was
 }
@@ -134,43 +135,55 @@ func (u *upload) touch() {
 // claim notes that no other backend will get the upload, although nothing may have been read yet.
 func (u *upload) claim() (was stage) { return u.shift(from{unread, betweenAttempts}, flowing) }
 
-// Read claims the upload, and fails if that is stopped or has a pending read. It also reads a complete one, because
-// a caller may have stored the body and rewound it.
+// Read also reads a complete upload, because a caller may have stored the body and rewound it.
 func (u *upload) Read(p []byte) (int, error) {
+	mayRead := u.beginRead()
+	if !mayRead {
+		return 0, errStopped
+	}
+	n, err := u.source.Read(p)
+	u.update(func() { err = u.endRead(n, err) })
+	// If a response begins before its client has been told to continue, the server closes the body. The transport
+	// drops its connection when it learns of that, so the response gets a moment to arrive first.
+	const headStart = time.Second
+	if errors.Is(err, http.ErrBodyReadAfterClose) && u.holds(func() bool { return u.hasOpenAnswer && u.total == 0 }) {
+		time.Sleep(headStart)
+	}
+	return n, err
+}
+
+// beginRead claims the upload. It reports false if that is stopped, or if a read is pending, as of an earlier attempt.
+func (u *upload) beginRead() bool {
 	wasGivenBack := u.claim() == betweenAttempts
 	if wasGivenBack && !u.isHTTP1() {
 		u.in.Body.Close() // a transport for HTTP/2 can call Close just before its first read, and then waits for that read
 	}
 	u.Lock()
-	if u.isReading || u.stage != flowing && u.stage != complete { // the read may be that of an earlier attempt
-		u.Unlock()
-		return 0, errStopped
+	defer u.Unlock()
+	if u.isReading || u.stage != flowing && u.stage != complete {
+		return false
 	}
 	u.isReading = true
-	u.Unlock()
-	n, err := u.source.Read(p)
-	u.update(func() {
-		u.isReading, u.total = false, u.total+int64(n)
-		err = u.interpret(err)
-		if err == io.EOF || u.total-u.beforeAttempt == u.length { // a middleware's reader may keep the EOF for the next read
-			u.enter(from{flowing}, complete)
-		} else {
-			u.enter(from{complete}, flowing)
-		}
-	})
-	// If a response begins before its client has been told to continue, the server closes the body. The transport
-	// drops its connection when it learns of that, so the response gets a second to arrive first.
-	if errors.Is(err, http.ErrBodyReadAfterClose) && u.holds(func() bool { return u.hasOpenAnswer && u.total == 0 }) {
-		time.Sleep(time.Second)
+	return true
+}
+
+// endRead counts the bytes of a read, and returns the error for the transport. The caller has the lock.
+func (u *upload) endRead(n int, err error) error {
+	u.isReading, u.total = false, u.total+int64(n)
+	err = u.interpret(err)
+	if err == io.EOF || u.total-u.beforeAttempt == u.length { // a middleware's reader may keep the EOF for the next read
+		u.shiftLocked(from{flowing}, complete)
+	} else {
+		u.shiftLocked(from{complete}, flowing)
 	}
-	return n, err
+	return err
 }
 
 // interpret returns what the transport gets for the error of a read. The caller has the lock.
 func (u *upload) interpret(err error) error {
 	isEmpty := u.total == u.beforeAttempt // in this attempt
 	switch {
-	case err == io.EOF && isEmpty && (u.beforeAttempt > 0 || isSpent(u.source)):
+	case err == io.EOF && isEmpty && (u.beforeAttempt > 0 || isSpent(u.source)): // an earlier attempt has used it up
 		return errSpent
 	case u.stage == complete && !isEmpty && errors.Is(err, http.ErrBodyReadAfterClose):
 		// The transport reads once more after the last byte. If the response has begun by then, the server has

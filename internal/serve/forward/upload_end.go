@@ -8,14 +8,13 @@ package forward
 // maxDiscard at most. Closing the body can take as long again, and a client that is silent by then is cut off.
 
 import (
-	"context"
 	"io"
 	"math"
 	"net/http"
-	"sync"
 	"time"
 )
 
+// maxSilence is how long the proxy waits for a read from a client whose upload nobody needs any more.
 const maxDiscard, maxSilence = 5 * time.Second, time.Second
 
 // A reason says why an upload ends, and what becomes of its rest.
@@ -37,13 +36,17 @@ var (
 )
 
 // end stops an upload and gets rid of its rest. It reports whether the client has sent all of it. An upload that no
-// backend has claimed is left alone, so that another can still get it. end may be called more than once.
+// backend has claimed is left alone, so that another can still get it. A complete one is closed, and keeps its stage.
+// end may be called more than once, and can take twice maxDiscard.
 func (u *upload) end(why reason) (isWhole bool) {
 	was := u.shift(from{flowing}, stopped)
 	if was == unread || was == betweenAttempts || was == closed {
 		return false
 	}
-	isWhole = was == complete || u.isHTTP1() && why.maxBytes > 0 && u.discard(why)
+	isWhole = was == complete
+	if !isWhole && u.isHTTP1() && why.maxBytes > 0 {
+		isWhole = u.discard(why)
+	}
 	if why.keepsBody && !expects100(u.in) { // with Expect, a pending read would keep the response from the client
 		return isWhole
 	}
@@ -119,26 +122,6 @@ func (u *upload) closeHTTP2() {
 	}
 }
 
-// Close ends an attempt. Another one can then read the body if it is untouched, or if the caller has stored and
-// rewound it. Otherwise it has been closed, so that reading fails.
-func (u *upload) Close() error {
-	if u.hasSubstitute() { // which another attempt may need until the request ends
-		context.AfterFunc(u.in.Context(), func() { u.source.Close() })
-	}
-	wasUnread := u.shift(from{unread}, betweenAttempts) == unread
-	if wasUnread || u.holds(func() bool { return u.hasOpenAnswer }) {
-		return nil
-	}
-	u.end(attemptIsOver)
-	u.update(func() {
-		if !u.isReading {
-			u.beforeAttempt = u.total
-			u.enter(from{closed}, betweenAttempts)
-		}
-	})
-	return nil
-}
-
 // Abandon ends the upload of a request r that has failed for good, before its error is written to w. httputil would
 // close the body too, but without a limit. Nothing is discarded, since a middleware that hides Close may still retry.
 func Abandon(w http.ResponseWriter, r *http.Request) {
@@ -147,24 +130,4 @@ func Abandon(w http.ResponseWriter, r *http.Request) {
 		u.end(requestIsOver)
 		w.Header().Set("Connection", "close")
 	}
-}
-
-// spent has the bodies of unknown length that an upload has read and closed, until their requests end. A wrapper such as
-// http.MaxBytesReader repeats io.EOF even after Close, so a fallback to another proxy would send an empty body as the
-// whole. That proxy gets the caller's own request, in whose context nothing can be noted.
-var spent sync.Map
-
-func (u *upload) noteSpent() {
-	ctx, mayLookEmpty := u.in.Context(), u.length < 0 && u.hasBytes()
-	if mayLookEmpty && isComparable(u.source) && ctx.Value(http.ServerContextKey) != nil && ctx.Done() != nil {
-		spent.Store(u.source, true)
-		context.AfterFunc(ctx, func() { spent.Delete(u.source) })
-	}
-}
-
-func isSpent(body io.ReadCloser) (isListed bool) {
-	if isComparable(body) {
-		_, isListed = spent.Load(body)
-	}
-	return isListed
 }
