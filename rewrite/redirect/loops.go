@@ -138,14 +138,13 @@ func (w *walker) follow(u rewrite.URL) (h hop, next rewrite.URL, ok bool) {
 		again, _ := w.find(withQuery)
 		return h, next, again.Location != ""
 	}
-	isForOwnSite := u.Host == "" && movesBelowItself(strings.ToLower(u.Path), strings.ToLower(next.Path)) // which a move to another site hardly does
-	return h, next, w.list.rules[h.rule].target.keepsDomain || isForOwnSite || w.servesToo(next.Host, u.Host)
+	return h, next, w.list.rules[h.rule].target.keepsDomain || u.Host == "" && movesBelowItself(u.Path, next.Path) || w.servesToo(next.Host, u.Host)
 }
 
-// movesBelowItself reports whether a page has moved deeper into its own folder, as from /thanks/a to /thanks/tools/a.
+// movesBelowItself reports whether a page has moved deeper into its own folder, as from /thanks/a to /thanks/tools/a, which is rare between sites.
 func movesBelowItself(from, to string) bool {
-	folder, page := path.Split(from)
-	newFolder, newPage := path.Split(to)
+	folder, page := path.Split(strings.ToLower(from))
+	newFolder, newPage := path.Split(strings.ToLower(to))
 	return folder != "/" && page != "" && newPage == page && newFolder != folder && strings.HasPrefix(newFolder, folder)
 }
 

@@ -86,6 +86,11 @@ func TestADestinationGetsTheRewritesOfItsRequest(t *testing.T) {
 		{mount("/dav", plain), "COPY /dav/a", "stew?rev=1", "/a to stew?rev=1"},
 		{mount("/dav", plain), "COPY /dav/a", "/photos/stew", "/a to /photos/stew"},
 
+		// A handler has edited the path.
+		{http.StripPrefix("/dav", to("/dav")), "MOVE /dav/a", "/dav/b", "/dav/a to /dav/b"},
+		{mount("/m", http.StripPrefix("/dav", tenant)), "MOVE /m/dav/a", "/m/dav/b", "400"},
+		{mount("/dav", tenant), "MOVE /dav/a%20|", "/dav/b", "/t/acme/a%20%7C to /t/acme/b"},
+
 		// The program has changed the header.
 		{mount("/dav", mapsItself), "COPY /dav/a", "/dav/dav/b", "/a to /dav/b"},
 		{settingHeader(to("/t/acme"), "Destination", "/trash/a"), "MOVE /a", "/b", "/t/acme/a to /trash/a"},

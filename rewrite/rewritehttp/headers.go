@@ -171,14 +171,15 @@ var defaultHeaders = headerList{
 	{name: "Turbolinks-Location", kind: rewrite.MapLocation, isPassive: true},
 }
 
-// turnsPage reports whether text has a relation that clients follow like a redirect. It may be a whole value of Link.
-func turnsPage(text string) bool {
-	for word := range strings.FieldsFuncSeq(text, func(c rune) bool { return strings.ContainsRune(" \t\"=,;", c) }) {
-		if slices.ContainsFunc([]string{"next", "prev", "previous", "first", "last"}, func(relation string) bool { return strings.EqualFold(word, relation) }) {
-			return true
+// pageRelation returns a relation in text by which a client turns a page, or "". text may be a whole value of Link.
+func pageRelation(text string) string {
+	for word := range strings.FieldsFuncSeq(text, func(c rune) bool { return c <= '"' || c == '=' || c == ',' || c == ';' }) {
+		isWord := func(relation string) bool { return len(word) == len(relation) && strings.EqualFold(word, relation) }
+		if slices.ContainsFunc([]string{"next", "prev", "previous", "first", "last"}, isWord) {
+			return word
 		}
 	}
-	return false
+	return ""
 }
 
 // mappedHeaders returns the default headers and those in more, each once. A pointer leaves room in the
@@ -200,7 +201,7 @@ func mappedHeaders(more []string) *headerList {
 func (l headerList) anyIn(header http.Header, rec *httpcopy.Record) bool {
 	for _, h := range l {
 		for _, value := range header[h.name] {
-			mayBeDue := !h.isPassive || h.name != "Link" || strings.Contains(value, "//") || turnsPage(value)
+			mayBeDue := !h.isPassive || h.name != "Link" || strings.Contains(value, "//") || pageRelation(value) != ""
 			if mayBeDue && !rec.HasMapped(h.name, value) {
 				return true
 			}

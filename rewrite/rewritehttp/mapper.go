@@ -272,8 +272,8 @@ func (m *mapper) leadsBack(url string) bool {
 // so it returns the results.
 func (m mapper) mapEach(h mappedHeader, value string) (string, []markedValue) {
 	to := inrewrite.EditURLs(h.name, value, func(url, relations string) string {
-		header := h.name + relations // so that equal links with different relations have a mark each
-		if h.isPassive && !m.isDue(header, url, h.name != "Link" || turnsPage(relations)) {
+		header := h.name + pageRelation(relations) // so that a link which turns a page shares its mark with no other kind
+		if h.isPassive && !m.isDue(header, url, header != "Link") {
 			if !strings.Contains(url, "//") { // a mark of its own keeps it from taking that of another link's path
 				m.note(httpcopy.KeyOf(header, url), m.markOf(header, url))
 			}
@@ -285,10 +285,14 @@ func (m mapper) mapEach(h mappedHeader, value string) (string, []markedValue) {
 }
 
 // isDue reports whether a URL of a passive header is to be mapped. It is if it has the upstream's address, or if an earlier
-// place has begun to map it. One that clients follow is due too, unless its writer has known this place's prefix.
+// place has begun to map it. One that clients follow is due too, unless its writer has known a prefix that is still to be added.
 func (m *mapper) isDue(header, url string, isFollowed bool) bool {
 	if inrewrite.ShowsUpstream(m.inverse, url) || m.markOf(header, url).Origin != httpcopy.Unmapped {
 		return true
 	}
-	return isFollowed && !hasSegments(httpcopy.PathOf(url), m.inverse.Prefix())
+	isDue := isFollowed && !hasSegments(httpcopy.PathOf(url), m.inverse.Prefix())
+	for outer := m.record.Mount().Earlier(); isDue && outer != nil; outer = outer.Mount().Earlier() {
+		isDue = !hasSegments(httpcopy.PathOf(url), inverseOf(outer, outer.Client(), rewrite.URL{Path: outer.NewPath}, nil).Prefix())
+	}
+	return isDue
 }

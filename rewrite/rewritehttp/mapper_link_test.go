@@ -26,7 +26,8 @@ func TestWhatAClientFollowsGetsEachPrefixOnce(t *testing.T) {
 		{"Link", `</tags?after=b>; rel="next"`, `</team/desk/tags?after=b>; rel="next"`},
 		{"Link", `<http://shop.example/tags>;REL = "first prev", </a.css>; rel=preload`, `<http://shop.example/team/desk/tags>;REL = "first prev", </a.css>; rel=preload`},
 		{"Link", `</tags>; title="a, b"; rel=Last`, `</team/desk/tags>; title="a, b"; rel=Last`},
-		{"Link", `</team/members?from=/desk/>; rel=next`, `</team/desk/team/members?from=/desk/>; rel=next`},
+		{"Link", `</members?from=/desk/>; rel=next`, `</team/desk/members?from=/desk/>; rel=next`},
+		{"HX-Redirect", "/team/login", ""},
 		{"Link", `</desktop>; rel=next`, `</team/desk/desktop>; rel=next`},
 		{"Link", `</tags>; rel=next, </desk/tags>; rel=next`, `</team/desk/tags>; rel=next, </team/desk/tags>; rel=next`},
 		{"Link", `</tags>; rel=next, </desk/tags>; rel=help`, `</team/desk/tags>; rel=next, </desk/tags>; rel=help`},
@@ -44,7 +45,7 @@ func TestWhatAClientFollowsGetsEachPrefixOnce(t *testing.T) {
 		if want == "" {
 			want = c[1]
 		}
-		for _, inner := range []http.Handler{app, newProxy("http://web", app)} {
+		for _, inner := range []http.Handler{app, newProxy("http://web", app), rewritehttp.Handler(nil, nil, newProxy("http://web", app))} {
 			assert.Equal(t, want, headerOf(rewritehttp.Mount("/team", rewritehttp.Mount("/desk", inner)), read(t, "GET /team/desk/a"), name))
 			assert.Equal(t, c[1], headerOf(rewritehttp.Mount("/team", rewritehttp.Mount("/desk", rewritehttp.Public(inner))), read(t, "GET /team/desk/a"), name))
 		}

@@ -55,7 +55,7 @@ func NewProxyTransport() *ProxyTransport {
 // If rules or the target have changed the path of a COPY or MOVE, it maps its Destination in the same way, through all mounts.
 // It refuses one that it cannot map, unless only a prefix was removed. It leaves alone a header that you have changed since the
 // first mount or rewrite. A backend that is told its prefix, by [Public], X-Forwarded-Prefix or a header such as
-// X-Script-Name, gets it unchanged, and the request is refused if it lies outside what the target or a rule has added.
+// X-Script-Name, gets it unchanged, as does one behind [http.StripPrefix]. It then has to lie below what the target or a rule has added.
 //
 // It sends the first message of a login by NTLM on an HTTP/1 connection of its own. After a 401, that waits for the
 // last message for ten seconds, or until 1,024 later logins have begun. It has to come on the same connection of the client,

@@ -106,7 +106,7 @@ func (x *publicExchange) finish(w *ResponseWriter) {
 				isPublic = hasPublicPath(value, x.kinds, x.record)
 			}
 			if isPublic && !slices.Contains(x.outer[name], value) {
-				inrewrite.EditURLs(name, value, func(part, relations string) string { return x.markAsFinished(name+relations, part) })
+				inrewrite.EditURLs(name, value, func(part, relations string) string { return x.markAsFinished(name+pageRelation(relations), part) })
 			}
 		}
 	}

@@ -7,7 +7,7 @@
 //   - recordKey finds the latest [Record], which leads to the earlier ones and to their Mounts.
 //   - proxiedKey finds the [Proxied] of a request that rewritehttp.NewProxy has prepared.
 //   - forward.LoanKey finds the writer that a Mount or a [LoanContext] has lent to the proxies behind it.
-//   - destinationKey has the Destination that the client has sent with a COPY or MOVE.
+//   - [DestinationKey] has the values of Destination that the first Record of a COPY or MOVE has seen.
 //   - trustKey is there if rewritehttp.TrustHTTPS has believed the request.
 //   - publicKindsKey has the [Kinds] of rewritehttp.Public. They are meant for the mounts around
 //     that handler, so a Mount inside it hides them.

@@ -60,8 +60,8 @@ type VaryingRouter interface {
 // as a URL is after rewrite.Input.Clean.
 func (rec *Record) Copy(r *http.Request, c *Change, oldPath string) *http.Request {
 	rec.Context, rec.url, rec.FormWasParsed = r.Context(), *r.URL, HasParsedForm(r)
-	if IsCopyOrMove(r) && rec.Context.Value(destinationKey{}) == nil { // the copy shares the header, which a handler may change
-		rec.Context = context.WithValue(rec.Context, destinationKey{}, slices.Clone(r.Header["Destination"]))
+	if IsCopyOrMove(r) && rec.Context.Value(DestinationKey{}) == nil { // the copy shares the header, which a handler may change
+		rec.Context = context.WithValue(rec.Context, DestinationKey{}, slices.Clone(r.Header["Destination"]))
 	}
 	rec.Before, rec.NewPath, rec.Result = c.Before, c.After.Path, c.Result
 	if outer := rec.Outer(); outer != nil {
@@ -135,19 +135,13 @@ func (rec *Record) Query() string { return rec.url.RawQuery }
 // URL, such as a proxy or http.StripPrefix makes.
 func (rec *Record) OwnsURL(r *http.Request) bool { return r.URL == &rec.url && !rec.isForward }
 
-// HasClientsDestination reports whether the Destination of r is not known to have changed since its first Record.
-func (rec *Record) HasClientsDestination(r *http.Request) bool {
-	saved, isSaved := rec.Value(destinationKey{}).([]string)
-	return !isSaved || slices.Equal(saved, r.Header["Destination"])
-}
-
 // IsCopyOrMove reports whether r has a method of WebDAV that takes a Destination. Some servers ignore its case.
 func IsCopyOrMove(r *http.Request) bool {
 	return len(r.Method) == len("COPY") && (strings.EqualFold(r.Method, "COPY") || strings.EqualFold(r.Method, "MOVE"))
 }
 
 type recordKey struct{}
-type destinationKey struct{}
+type DestinationKey struct{} // see the package's comment
 
 // Value implements context.Context.
 func (rec *Record) Value(key any) any {
