@@ -103,18 +103,18 @@ func (hook *hookProgram) applyMachine(u *URL, s *Scratch, in *inst, off int, sea
 // finish checks the new URL and stores it in u, which an error leaves unchanged. The instructions have
 // reached final, and consumed off bytes of the base. m is nil after the walk.
 func (hook *hookProgram) finish(u *URL, s *Scratch, final *inst, off int, m *machine) (_ Result, err error) {
-	text, base, to := "", u.Path, &hook.authority
+	text, base, to, moved := "", u.Path, &hook.authority, splice{}
 	if m != nil {
-		text, base, to = m.put, m.base, &m.authority
+		text, base, to, moved = m.put, m.base, &m.authority, m.moved
 	}
 	if text == "" {
 		text = final.text
 	}
 	var changed Changes
 	rest, cut := "", 0 // the new path is text + rest, and text replaces cut bytes of base
-	if isTouched := off != 0 || text != "" || final.end.isRebuilt; isTouched {
+	if isTouched := off != 0 || text != "" || final.end.isRebuilt || moved != (splice{}); isTouched {
 		rest = final.restOf(base, off)
-		if final.needsCheck(text, rest) {
+		if final.needsCheck(text, rest) || moved != (splice{}) {
 			text, rest, err = final.verify(text, rest, u.Path, m)
 			if err != nil {
 				return Result{}, err
@@ -140,6 +140,10 @@ func (hook *hookProgram) finish(u *URL, s *Scratch, final *inst, off int, m *mac
 	}
 	if hook.touches&(HostChanged|SchemeChanged) != 0 {
 		changed |= u.setAuthority(to)
+	}
+	if moved != (splice{}) {
+		moved = moved.then(splice{int32(cut), int32(len(text))})
+		return hook.result(changed, final.end.isRebuilt, int(moved.cut), int(moved.put)), nil
 	}
 	return hook.result(changed, final.end.isRebuilt, cut, len(text)), nil
 }

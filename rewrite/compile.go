@@ -26,10 +26,9 @@ import (
 //   - Those that match at most 16 fixed paths, such as (?i)^/old/?$. Such a rule does count if it also
 //     matches a host or a query, or if it writes a query and is not wrapped in Last.
 //
-// Without Last, each new prefix that a rule can write is compiled with all later rules. So a hook can have
-// about 330 rules of [ReplacePathPrefix] whose new prefixes have 40 bytes, or 450 with 20 bytes, and fewer
-// behind another path action. If only the first match should apply, wrap each in Last, which also skips
-// the later rules for the host and query.
+// Eight or more actions in a row that trim or replace a prefix, without Last, form an indexed table, which can have
+// any length. A request is refused with [ErrTooLong] if the paths on which tables try a rule add up to 4 MiB, which takes
+// thousands of rules that match one after the other, or dozens and a path of the greatest length.
 //
 // In general, a hook can compile to 8,192 instructions, and to 8 MiB of constants, each of which counts
 // again at every later rule that it can reach. It can have 64 groups of query actions between Last rules.
@@ -43,23 +42,8 @@ func Compile(rules []Rule, opts *Options) (*Program, error) {
 	return p.compile(rules)
 }
 
-// compile builds a program. Many prefixes that depend on each other can exceed the limits of fusion
-// where the lazy expressions that they were made of do not, so those get a second chance.
 func (p *preparer) compile(rules []Rule) (*Program, error) {
 	p.pricer.Cache = regex.NewCacheOfLong()
-	second := *p
-	second.errs, second.keepLazy = slices.Clone(p.errs), true
-	prog, err := p.build(rules)
-	if err == nil || !p.reducedLazy {
-		return prog, err
-	}
-	if unreduced, failure := second.build(rules); failure == nil {
-		return unreduced, nil
-	}
-	return nil, err
-}
-
-func (p *preparer) build(rules []Rule) (*Program, error) {
 	if i := firstOfFarTooMany(rules); i >= 0 {
 		s := p.prepare(i, &rules[i])
 		return nil, append(p.errs, s.ruleError(errListsTooLong))

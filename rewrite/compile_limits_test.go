@@ -113,21 +113,12 @@ func TestRegexpBudget(t *testing.T) {
 	}
 }
 
-// A list of prefixes that is too long for a program is told so, whatever rules
-// come before and behind it.
-func TestTooManyPrefixes(t *testing.T) {
+func TestAnActionWithVeryManyPrefixes(t *testing.T) {
 	prefixes := make([]string, 100_000)
 	for i := range prefixes {
 		prefixes[i] = fmt.Sprint("/p", i)
 	}
-	rules := []rewrite.Rule{
-		{Action: rewrite.DropQuery()}, {Action: rewrite.TrimPathText(prefixes...)}, {Action: rewrite.AddQuery("a", "1")}, {Order: -1, Action: rewrite.SetPort("")},
-	}
-	_, err := rewrite.Compile(rules, nil)
-	faults, _ := err.(rewrite.RuleErrors)
-	if len(faults) != 1 || faults[0].Op != rewrite.OpTrimPathText || !strings.Contains(err.Error(), "prefixes") || len(err.Error()) > 1024 {
-		t.Errorf("%v", err)
-	}
+	assert.Equal(t, "/9999/a", rewritten(t, "/p99999/a", rewrite.DropQuery(), rewrite.TrimPathText(prefixes...), rewrite.AddQuery("a", "1"))[:7])
 }
 
 // What costs time for each request, or memory for each program, is bounded for
@@ -206,23 +197,16 @@ func TestWorkIsBoundedBehindARegexp(t *testing.T) {
 	})
 }
 
-func TestTheLimitOfPrefixRulesWithoutLastIsAsStated(t *testing.T) {
-	for length, stated := range map[int]int{40: 330, 20: 450} {
-		var plain, wrapped []rewrite.Action
-		for i := range stated * 103 / 100 {
-			action := rewrite.ReplacePathPrefix(fmt.Sprint("/old/", i), fmt.Sprintf("/new/%0*d", length-len("/new/"), i))
-			plain, wrapped = append(plain, action), append(wrapped, rewrite.Last(action))
-		}
-		_, err := rewrite.Compile(rulesOf(plain[:stated*97/100]...), nil)
-		assert.NoError(t, err)
-		_, err = rewrite.Compile(rulesOf(plain...), nil)
-		assert.Regexp(t, "wrap each of their rules in Last.* for the host and query, to a later hook, or to the front", err)
-
-		u := rewrite.URL{Path: "/old/7/a", RawQuery: "token=1"}
-		_, err = program(append(actions(rewrite.DropQuery()), wrapped...)...).Apply(rewrite.AfterLocation, &u, nil)
-		assert.NoError(t, err)
-		assert.Equal(t, rewrite.URL{Path: plain[7].Args()[1] + "/a"}, u)
+func TestPrefixRulesBetweenOthersAreRefusedUntilTheyStandTogether(t *testing.T) {
+	var mixed, prefixes, queries []rewrite.Action
+	for i := range 9000 {
+		prefix, query := rewrite.ReplacePathPrefix(fmt.Sprint("/old/", i), fmt.Sprint("/new/", i)), rewrite.DeleteQuery(fmt.Sprint("q", i))
+		mixed, prefixes, queries = append(mixed, prefix, query), append(prefixes, prefix), append(queries, query)
 	}
+	assert.Equal(t, "/new/7/a", rewritten(t, "/old/7/a?q7=1", mixed[:2000]...))
+	_, err := rewrite.Compile(rulesOf(mixed...), nil)
+	assert.ErrorContains(t, err, "write the actions that trim or replace a prefix one after the other")
+	assert.Equal(t, "/new/8999/a", rewritten(t, "/old/8999/a?q7=1", append(prefixes, queries...)...))
 }
 
 func TestZeroRuleErrorHasText(t *testing.T) {

@@ -55,6 +55,9 @@ func (in *inst) needsCheck(text, rest string) bool {
 // that has built the path, or nil if only prefix actions have run.
 func (in *inst) verify(text, rest, original string, m *machine) (string, string, error) {
 	check := in.end.check
+	if m != nil && m.moved != (splice{}) { // the compiler does not know what a table has written
+		check = checkAll
+	}
 	if !doubleSlash(original) && joinedDoubleSlash(text, rest) {
 		text, rest = dropSlashes(text, rest)
 		if text == "/" {

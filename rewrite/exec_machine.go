@@ -19,14 +19,16 @@ type machine struct {
 	s         *Scratch
 	budget    automata.Budget
 	final     *inst  // the final instruction, once run has reached it
-	base      string // the request's path, or the output of the last pattern that matched
+	base      string // the request's path, or the output of the last table or pattern
 	off       int    // the rest is base[off:]
 	put       string // what a prefix rule of a list has put before the rest
 	authority authority
 	asterisk  bool // the path is "*"
 	query     queryState
 	stages    int             // the number of query stages that have run
-	spelled   escape.DotCount // by the patterns and lists that have matched
+	spelled   escape.DotCount // by the patterns, lists and tables that have matched
+	moved     splice          // by which tables have made the base of the request's path
+	tableWork int             // see maxTableWork
 }
 
 // run runs the hook on u from instruction in on. It does not change u. If in is a list that has
@@ -106,6 +108,8 @@ func (m *machine) step(in *inst) (outcome int, err error) {
 		return m.substitute(in, in.sub, &draft{m.authority.host, m.path(in), m.query})
 	case codeList:
 		return m.runList(in)
+	case codeTable:
+		return onMatch, m.runTable(in)
 	case codeLowerPath:
 		lowered, changed := lowerPath(m.path(in), m.s)
 		if !changed {

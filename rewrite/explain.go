@@ -80,10 +80,11 @@ type explainer struct {
 	budget     automata.Budget
 	overBudget *step // the rule at which the search of a list has been refused, or nil
 
-	spelled escape.DotCount // by the rules that have matched
+	spelled   escape.DotCount // by the rules that have matched
+	tableWork int             // counts only the matches, so it passes maxTableWork only if that of Apply has
 
 	expanded bool // a template has replaced the path
-	brief    bool // lists are searched by their index, and the trace ends with the hook
+	brief    bool // lists and tables are searched by their index, and the trace ends with the hook
 }
 
 func newExplainer(hook *hookProgram, u URL) *explainer {
@@ -109,6 +110,13 @@ func (e *explainer) next(i int, ended bool) int {
 			return int(q.best.step)
 		}
 		i = q.list.end
+	}
+	if e.brief && i < len(e.hook.steps) && e.hook.steps[i].tabled {
+		t := e.hook.tableOf(i)
+		i = t.next(e.url.Path, rankOf(i, 0), nil).step()
+		if i == t.end {
+			return e.next(i, ended)
+		}
 	}
 	return i
 }
@@ -248,7 +256,15 @@ func (e *explainer) step(s *step) (matched bool, err error) {
 		u.Path = "/" + strings.Join(segments[s.segments():], "/")
 		return true, nil
 	case OpTrimPathPrefix, OpReplacePathPrefix, OpTrimPathText, OpReplacePathText:
-		return e.prefix(s), nil
+		size := len(u.Path)
+		matched := e.prefix(s)
+		if matched && s.tabled {
+			e.tableWork += size
+		}
+		if e.tableWork > maxTableWork {
+			return true, ErrTooLong
+		}
+		return matched, nil
 	case OpRewritePath, OpReplacePathRegex, OpRewritePathTemplate, OpRewriteURL:
 		return e.substitute(s)
 	case OpLowerPath:

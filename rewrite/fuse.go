@@ -145,6 +145,11 @@ func (f *fuser) compileStep(p position) (pc int32, next position) {
 	if f.steps[p.step].listed {
 		return f.list(f.hook.lists[p.step], p), p
 	}
+	if f.steps[p.step].tabled {
+		t := f.hook.tableOf(p.step)
+		next = position{step: t.end, form: pathForm{"", slashRest, p.form.isRebuilt}, spelled: p.spelled}
+		return f.emitThen(inst{op: codeTable, text: p.form.text, rest: p.form.rest, table: t}, p, next), p
+	}
 	switch s := &f.steps[p.step]; s.op {
 	case OpSetHost, OpSetHostname, OpSetPort, OpSetScheme:
 		return f.emitThen(authorityInst(s), p, f.matched(p, p.form)), p
@@ -359,6 +364,5 @@ var (
 
 // errTooComplex has no figures, because maxCode and maxText count what fusion makes, and not what the user has written.
 var errTooComplex = fmt.Errorf("the actions of this hook are too many or too long to compile, counting each new path again at every later rule "+
-	"that it can reach: if only the first of several prefixes that match should apply, wrap each of their rules in Last; a match then skips "+
-	"the rest of the hook, so move later rules, such as those for the host and query, to a later hook, or to the front if their order does not matter; "+
-	"otherwise write fewer or shorter actions, divide them among routes, or put Last rules together in at most %d lists", maxLists)
+	"that it can reach: write fewer or shorter actions, divide them among routes, write the actions that trim or replace a prefix "+
+	"one after the other if their order allows that, or put Last rules together in at most %d lists", maxLists)

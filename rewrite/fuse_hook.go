@@ -26,7 +26,7 @@ func (hook *hookProgram) compile(p *preparer) (offender *step, err error) {
 	if hook.touches == 0 {
 		return nil, nil
 	}
-	offender, err = hook.buildWithinLimits(p.opts.maxRegexps())
+	offender, err = hook.buildWithinLimits(p.opts.maxRegexps(), p.minTable)
 	if err != nil || p.validateOnly {
 		return offender, err
 	}
@@ -45,11 +45,14 @@ func (hook *hookProgram) compile(p *preparer) (offender *step, err error) {
 // buildWithinLimits builds a hook with as many steps in its lists as possible. A hook at the limits
 // of its lists can still run a few expressions one by one, so it tries ever narrower choices of
 // steps. If none fits, the error is that of the widest.
-func (hook *hookProgram) buildWithinLimits(maxRegexps int) (offender *step, err error) {
+func (hook *hookProgram) buildWithinLimits(maxRegexps, minTable int) (offender *step, err error) {
 	for _, listable := range []func(*step) bool{(*step).canBeListed, (*step).isListedByExactText, (*step).isListedPrefixOrTemplate} {
 		at, failure := hook.index(listable, maxRegexps)
 		if failure == nil {
-			at, failure = hook.buildCode()
+			at, failure = hook.buildCode(minTable)
+		}
+		if failure == errTooComplex { // the prefix actions may be what multiplies the code
+			at, failure = hook.buildCode(1)
 		}
 		if failure == nil {
 			return nil, nil
@@ -76,8 +79,10 @@ func (hook *hookProgram) index(listable func(*step) bool, maxRegexps int) (offen
 	return checkLimits(hook.steps, hook.lists, maxRegexps)
 }
 
-// buildCode compiles the query actions and the instructions of a hook whose lists are known.
-func (hook *hookProgram) buildCode() (offender *step, err error) {
+// buildCode compiles the query actions and the instructions of a hook whose lists are known. At least minTable
+// prefix actions in a row become a table.
+func (hook *hookProgram) buildCode(minTable int) (offender *step, err error) {
+	hook.tables = findTables(hook.steps, minTable)
 	hook.query = compileQuery(hook.steps)
 	hook.code = make([]inst, 0, 5) // enough for one prefix
 	steps := slices.Clone(hook.steps)
@@ -160,8 +165,8 @@ func (hook *hookProgram) hoistAuthority(steps []step) bool {
 	for i := range steps {
 		s := &steps[i]
 		mayEnd = mayEnd || s.last
-		if mayEnd && s.touches()&^PathChanged != 0 || s.listed {
-			return false // whether it runs can depend on the request, or it is in a list
+		if mayEnd && s.touches()&^PathChanged != 0 || s.listed || s.tabled {
+			return false // whether it runs can depend on the request, or it is in a list or a table
 		}
 		if !s.op.has(noMachine) {
 			return false
@@ -246,7 +251,7 @@ func dropDead(steps []step) {
 			dead = host
 		case s.op == OpSetPath:
 			dead, path = path, true
-		case s.op.has(removable):
+		case s.op.has(removable) && !s.tabled: // a table can refuse a request
 			dead = path
 		case s.op == OpHostFromPathPrefix: // it does not read the host that it replaces
 			path = false

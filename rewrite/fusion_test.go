@@ -92,7 +92,7 @@ func TestTrimInAChainIsOneComparison(t *testing.T) {
 		list        []rewrite.Action
 		comparisons int
 	}{
-		"one after the other":               {trims, chainLength},
+		"one after the other":               {trims[:7], 7}, // more of them form a table
 		"each behind an addition":           {turns, 1},
 		"of what was added and what it met": {nested, chainLength},
 	} {
@@ -130,14 +130,14 @@ func TestQueryChainIsOnePass(t *testing.T) {
 	}
 }
 
-// A chain of path actions writes the path once, whatever the actions are.
+// A chain of path actions that is too short for a table writes the path once, whatever the actions are.
 func TestPathChainIsOneCopy(t *testing.T) {
 	r := testseed.Rand(t, 3, 3)
 	prefixes := []string{"/a", "/b", "/a/b", "/a/a"}
 	prefix := func() string { return prefixes[r.IntN(len(prefixes))] }
 	for i := range 200 {
 		var list []rewrite.Action
-		for range 1 + r.IntN(12) {
+		for range 1 + r.IntN(7) {
 			list = append(list, []rewrite.Action{
 				rewrite.AddPathPrefix(prefix()),
 				rewrite.TrimPathPrefix(prefix(), prefix()),
@@ -268,7 +268,7 @@ func TestTooComplexIsRefused(t *testing.T) {
 			if !errors.As(err, &errs) || len(errs) != 1 {
 				t.Fatalf("got %v, want one RuleError", err)
 			}
-			if e := errs[0]; e.Index >= len(list) || e.Origin.Index != e.Index || e.Op != list[e.Index].Op() || !tooComplex(e) || !strings.Contains(e.Error(), "write ") {
+			if e := errs[0]; e.Index >= len(list) || e.Origin.Index != e.Index || e.Op != list[e.Index].Inner().Op() || !tooComplex(e) || !strings.Contains(e.Error(), "write ") {
 				t.Errorf("got %#v: %v", e, e)
 			}
 		})
@@ -291,7 +291,7 @@ func TestTooComplexAtTwoHooks(t *testing.T) {
 // tangled returns trims that each reach behind all of the additions before it.
 func tangled() (list []rewrite.Action) {
 	for range 200 {
-		list = append(list, rewrite.AddPathPrefix("/a"), rewrite.TrimPathPrefix(strings.Repeat("/a", 200)+"/b"))
+		list = append(list, rewrite.AddPathPrefix("/a"), rewrite.Last(rewrite.TrimPathPrefix(strings.Repeat("/a", 200)+"/b")), rewrite.StripPathSegments(1), rewrite.AddPathPrefix("/"+strings.Repeat("a", 2000)))
 	}
 	return list
 }

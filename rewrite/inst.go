@@ -27,6 +27,7 @@ const (
 	codeHostFromPath                // consume one segment and set the host to text + that segment
 	codeSubstitute                  // match text + rest, and make the expanded template the base
 	codeList                        // run the first rule of a list that matches text + rest
+	codeTable                       // apply the prefix actions of a table to text + rest, and make the result the base
 	codeLowerPath                   // make text + rest, in lower case, the base
 	codeSetHost                     // set the host and port to text
 	codeSetHostname                 // set the host name to text
@@ -44,6 +45,7 @@ var codeNames = [...]string{
 	codeHostFromPath:  "host-from-path",
 	codeSubstitute:    "regex",
 	codeList:          "list",
+	codeTable:         "table",
 	codeLowerPath:     "lower",
 	codeSetHost:       "host",
 	codeSetHostname:   "hostname",
@@ -79,6 +81,7 @@ type inst struct {
 	newSuffix string          // codeHostSuffix
 	sub       *substitution   // codeSubstitute
 	list      *ruleList       // codeList
+	table     *prefixTable    // codeTable
 	pattern   patternOperands // the instructions that can build a new base
 
 	// For each outcome, the Last rule that then ends the hook. A list finds out its own rule as it runs.
@@ -225,6 +228,8 @@ func (in *inst) String() string {
 		arg("of %d on %q no:%d prefix:%d pattern:%d", in.list.size, in.text,
 			in.next[onMiss], in.next[onListedPrefix], in.next[onMatch])
 		return b.String()
+	case codeTable:
+		arg("of %d on %q", in.table.end-in.table.first, in.text)
 	case codeHostSuffix:
 		arg("%q %q", in.text, in.newSuffix)
 	case codeHostFromPath:

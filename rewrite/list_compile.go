@@ -132,7 +132,7 @@ func findLists(steps []step, listable func(*step) bool) (lists map[int]*ruleList
 
 // hasLeadingList reports whether only prefix actions without Last come before the hook's first list.
 func (hook *hookProgram) hasLeadingList() bool {
-	i := slices.IndexFunc(hook.steps, func(s step) bool { return s.last || !s.op.has(walked) })
+	i := slices.IndexFunc(hook.steps, func(s step) bool { return s.last || !s.op.has(walked) || s.tabled })
 	return i >= 0 && hook.steps[i].listed
 }
 

@@ -120,18 +120,22 @@ func (q *listSearch) find() {
 
 // lookUpCanonical sets q.canonical, and updates q.best with the buckets that this path finds.
 func (q *listSearch) lookUpCanonical() {
-	l, path := q.list, q.url.path
-	if i := strings.IndexByte(path, '%'); i >= 0 && !escape.IsCanonical(path[i:]) {
-		normal := escape.AppendNormal(q.s.temp(len(path)), path, true)
-		path, q.respelled = q.s.String(normal), true
-	}
-	q.canonical = path
+	l := q.list
+	q.canonical, q.respelled = q.s.canonical(q.url.path)
 	q.lookUp(&l.whole, 0)
 	if !l.afterFirst.isEmpty() {
-		if end := segmentEnd(path, 1); end > 1 { // a parameter is never empty
+		if end := segmentEnd(q.canonical, 1); end > 1 { // a parameter is never empty
 			q.lookUp(&l.afterFirst, end)
 		}
 	}
+}
+
+// canonical returns a path as keys spell it, and reports whether that differs.
+func (s *Scratch) canonical(path string) (_ string, isRespelled bool) {
+	if i := strings.IndexByte(path, '%'); i < 0 || escape.IsCanonical(path[i:]) {
+		return path, false
+	}
+	return s.String(escape.AppendNormal(s.temp(len(path)), path, true)), true
 }
 
 // lookUp updates q.best with the entries that x has for the path from the given offset on.

@@ -30,8 +30,7 @@ type preparer struct {
 	validateOnly bool // do not compile regular expressions
 	checksOnly   bool // the steps are thrown away, so only the errors matter
 
-	// Whether expressions such as ^/a/(.*?)$ must not become prefixes, and whether one has.
-	keepLazy, reducedLazy bool
+	minTable int // the constant of that name, unless a test compares tables with fusion
 
 	engines [numHooks]struct{ count, bytes int } // see countEngine
 
@@ -42,7 +41,7 @@ type preparer struct {
 }
 
 func newPreparer(opts *Options) preparer {
-	var p preparer
+	p := preparer{minTable: minTable}
 	if opts != nil {
 		p.opts = *opts
 	}

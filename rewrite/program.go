@@ -54,6 +54,7 @@ type hookProgram struct {
 	budget           automata.Budget // with which a request begins
 	code             []inst
 	lists            map[int]*ruleList   // by their first step
+	tables           []*prefixTable      // in their order
 	query            []queryStage        // at most one plain pass, unless needsMachine is set
 	allowedHosts     *hostname.AllowList // what a request may choose; nil allows any name
 	steps            []step              // before simplification, for Explain, Lint and Invertible

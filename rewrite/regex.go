@@ -63,8 +63,7 @@ func (p *preparer) prepareRegex(s *step) {
 	if reduceToPrefix(s, expr, t) || reduceToLiteral(s, expr, t) {
 		return
 	}
-	if greedy := expr.WithGreedyEnd(); greedy != expr && !p.keepLazy && reduceToPrefix(s, greedy, t) {
-		p.reducedLazy = true
+	if greedy := expr.WithGreedyEnd(); greedy != expr && reduceToPrefix(s, greedy, t) {
 		return
 	}
 	if p.checksOnly {

@@ -14,8 +14,8 @@ import "sync"
 // # Allocations
 //
 // A nil *Scratch is valid everywhere. Each concatenated path or query then costs one
-// allocation, as does each result of SetHostname, SetPort, ReplaceHostSuffix or a template. A
-// long list of prefixes or templates costs one more for a path with an escape such as %c3 or
+// allocation, as does each result of SetHostname, SetPort, ReplaceHostSuffix, a template or a rule in a table; see
+// [Compile]. A table or a long list of prefixes or templates costs one more for a path with an escape such as %c3 or
 // %61.
 //
 // Even with a Scratch, a regular expression allocates for a path of over 64 KiB that has an escape

@@ -15,6 +15,7 @@ type step struct {
 	origin Origin
 	last   bool // a match ends the hook
 	listed bool // it is part of a ruleList
+	tabled bool // it is part of a prefixTable
 
 	op    Op            // differs from action.op if the action was reduced to a simpler one
 	fold  bool          // prefixes ignore ASCII case

@@ -1,0 +1,132 @@
+package rewrite
+
+// Tables: consecutive prefix actions without Last, which the machine applies one by one.
+//
+// Fusion compiles each new prefix with all later rules, and compares a request with one prefix after the other. For a
+// long table of moved folders, the first takes too much memory and the second too much time. So such a table is one
+// instruction, with an index that leads from a path to the next rule that may match it.
+
+import (
+	"maps"
+	"slices"
+	"sort"
+	"strings"
+)
+
+// minTable is the number of rules from which a table is faster than fusion, by the mean of a hit and a miss.
+const minTable = 8
+
+// maxTableWork bounds the bytes of the paths on which tables try a rule for one request. Each match copies the path, and
+// Explain and an Inverse keep those copies.
+const maxTableWork = 4 << 20
+
+// A prefixTable has the prefixes of the steps from first up to end, in the order of their texts.
+type prefixTable struct {
+	first, end int
+	folds      bool // some prefix ignores case, so all keys are in lower case
+	keys       []tableKey
+}
+
+type tableKey struct {
+	text   string
+	parent int          // the index of the longest other key with which text begins, or -1
+	ranks  []prefixRank // of the prefixes with this text, in ascending order
+}
+
+// A prefixRank names one prefix of one step. Prefixes are tried in the order of their ranks.
+type prefixRank int64
+
+func rankOf(step, arg int) prefixRank { return prefixRank(step)<<32 | prefixRank(arg) }
+func (r prefixRank) step() int        { return int(r >> 32) }
+func (r prefixRank) arg() int         { return int(uint32(r)) }
+
+// findTables returns a table for each series of at least shortest prefix actions, and marks their steps.
+func findTables(steps []step, shortest int) (tables []*prefixTable) {
+	fits := func(s *step) bool {
+		return !s.last && (s.bySegment() || s.op == OpTrimPathText || s.op == OpReplacePathText)
+	}
+	for first, end := 0, 0; first < len(steps); first = end + 1 {
+		for end = first; end < len(steps) && fits(&steps[end]); end++ {
+			steps[end].tabled = false
+		}
+		if end-first >= shortest {
+			tables = append(tables, newTable(steps, first, end))
+		}
+	}
+	return tables
+}
+
+func newTable(steps []step, first, end int) *prefixTable {
+	t := &prefixTable{first: first, end: end, folds: slices.ContainsFunc(steps[first:end], func(s step) bool { return s.fold })}
+	byText := map[string][]prefixRank{}
+	for i := first; i < end; i++ {
+		steps[i].tabled = true
+		for arg, prefix := range steps[i].match {
+			text := t.keyOf(prefix, nil)
+			byText[text] = append(byText[text], rankOf(i, arg))
+		}
+	}
+	for i, text := range slices.Sorted(maps.Keys(byText)) {
+		t.keys = append(t.keys, tableKey{text, t.longestPrefix(text, i-1), byText[text]})
+	}
+	return t
+}
+
+func (hook *hookProgram) tableOf(step int) *prefixTable {
+	return hook.tables[sort.Search(len(hook.tables), func(i int) bool { return hook.tables[i].end > step })]
+}
+
+// keyOf returns a path or prefix as the keys spell it.
+func (t *prefixTable) keyOf(path string, s *Scratch) string {
+	path, _ = s.canonical(path)
+	if t.folds {
+		path, _ = lowerPath(path, s)
+	}
+	return path
+}
+
+// longestPrefix returns the index of the longest key with which text begins, or -1. at is that of the last key which is not
+// greater than text. All keys that are sorted between a prefix of text and text itself begin with that prefix.
+func (t *prefixTable) longestPrefix(text string, at int) int {
+	for at >= 0 && !strings.HasPrefix(text, t.keys[at].text) {
+		at = t.keys[at].parent
+	}
+	return at
+}
+
+// next returns the first prefix from the given one on that may match a path. If there is none, its step is t.end.
+func (t *prefixTable) next(path string, from prefixRank, s *Scratch) prefixRank {
+	text, best := t.keyOf(path, s), rankOf(t.end, 0)
+	after := sort.Search(len(t.keys), func(i int) bool { return t.keys[i].text > text })
+	for at := t.longestPrefix(text, after-1); at >= 0; at = t.keys[at].parent {
+		ranks := t.keys[at].ranks
+		if i, _ := slices.BinarySearch(ranks, from); i < len(ranks) {
+			best = min(best, ranks[i])
+		}
+	}
+	return best
+}
+
+// runTable executes the instruction for a table. The new path becomes the base, and m.moved keeps the splice.
+func (m *machine) runTable(in *inst) error {
+	t, path := in.table, m.path(in)
+	m.moved = m.moved.then(splice{cut: int32(len(m.base) - len(in.restOf(m.base, m.off))), put: int32(len(in.text))})
+	for at := t.next(path, 0, m.s); at.step() < t.end; {
+		m.tableWork += len(path)
+		if m.tableWork > maxTableWork {
+			return ErrTooLong
+		}
+		s, from := &m.hook.steps[at.step()], at+1
+		if n, ok := s.cutPrefix(path, at.arg()); ok {
+			text := textBefore(pathForm{text: path[n:]}, s.with())
+			path, from = m.s.concat(text, path[n:]), rankOf(at.step()+1, 0)
+			m.moved = m.moved.then(splice{int32(n), int32(len(text))})
+			if m.hook.spellsDots {
+				m.spelled = m.spelled.Plus(s.spelled())
+			}
+		}
+		at = t.next(path, from, m.s)
+	}
+	m.rebase(path)
+	return nil
+}
