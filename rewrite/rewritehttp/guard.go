@@ -65,8 +65,8 @@ import (
 // deleted, and a Surrogate-Control becomes "no-store" and keeps only its "content". For that, next gets a
 // ResponseWriter that supports what a [ResponseWriter] does. The check's own responses are not changed.
 //
-// Guard calls check once, and refuses nothing. It takes time linear in the header, and in the path for each
-// prefix. An ordinary request that skips the check costs no allocation.
+// Guard calls check once, and refuses nothing. It takes time linear in the header and the path, however many
+// prefixes there are. An ordinary request that skips the check costs no allocation.
 //
 // It panics if next, check or the result of check is nil, if there is no prefix, or if one is empty or
 // would make Mount panic, as /admin/* does. It also panics for a prefix that has ";", or that has or needs
@@ -113,7 +113,8 @@ func Guard(next http.Handler, check func(http.Handler) http.Handler, prefixes ..
 // in an Example of [NewProxy]. Remove the client's own there, together with spellings such as X_User.
 //
 // It changes the headers of requests and responses as Guard does. It calls check once, and refuses nothing. It takes
-// time linear in the path, the header and the list. An ordinary request that skips the check costs no allocation.
+// time linear in the path and the header, and logarithmic in the list. An ordinary request that skips the check
+// costs no allocation.
 //
 // It panics if next, check or the result of check is nil, or if a path is empty or would make [Mount] panic,
 // apart from a final /{$}. It also panics for "/", and for a list such as "/app/" and "/app/about", whose
@@ -127,7 +128,7 @@ func GuardExcept(next http.Handler, check func(http.Handler) http.Handler, open 
 	if err != nil {
 		panic(fmt.Errorf("rewritehttp: GuardExcept: %w", err))
 	}
-	return newGuard("GuardExcept", next, check, paths.exempts)
+	return newGuard("GuardExcept", next, check, newOpenIndex(paths).exempts)
 }
 
 // An exemption reports whether r may skip the check.

@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"slices"
+	"sort"
 	"strings"
 
 	"github.com/readdress/readdress/internal/serve/httpcopy"
@@ -109,14 +111,40 @@ func (paths openPaths) checkMount(prefix string) error {
 	return nil
 }
 
-func (paths openPaths) exempts(r *http.Request) bool {
-	for _, p := range paths {
-		if p.opens(r.URL) {
-			reachesGuarded := p.isFolder && !p.opensBelow && mayReachBelow(r)
-			return !reachesGuarded && p.opensAll(r.Header[destination])
-		}
+// An openIndex has the open paths in two orders, one for each spelling that openPath.opens compares.
+type openIndex struct{ byEscaped, byDecoded openPaths }
+
+func newOpenIndex(paths openPaths) *openIndex {
+	x := &openIndex{slices.Clone(paths), slices.Clone(paths)}
+	slices.SortFunc(x.byEscaped, func(a, b openPath) int { return strings.Compare(a.escaped, b.escaped) })
+	slices.SortFunc(x.byDecoded, func(a, b openPath) int { return strings.Compare(a.decoded, b.decoded) })
+	return x
+}
+
+func (x *openIndex) exempts(r *http.Request) bool {
+	p := x.candidate(r.URL)
+	if p == nil || !p.opens(r.URL) {
+		return false
 	}
-	return false
+	reachesGuarded := p.isFolder && !p.opensBelow && mayReachBelow(r)
+	return !reachesGuarded && p.opensAll(r.Header[destination])
+}
+
+// candidate returns the last path that does not sort after that of u, or nil. No other one can open u, because
+// whatever sorts between a folder and a path in it is in that folder too, which checkNesting refuses.
+func (x *openIndex) candidate(u *url.URL) *openPath {
+	paths := x.byDecoded
+	var end int
+	if u.RawPath == "" {
+		end = sort.Search(len(paths), func(i int) bool { return paths[i].decoded > u.Path })
+	} else {
+		paths = x.byEscaped
+		end = sort.Search(len(paths), func(i int) bool { return paths[i].escaped > u.RawPath })
+	}
+	if end == 0 {
+		return nil
+	}
+	return &paths[end-1]
 }
 
 // opensAll reports whether p opens each of the URLs, which are absolute or begin with a slash.

@@ -10,7 +10,6 @@ import (
 	"net/url"
 	"path"
 	"strings"
-	"unicode"
 	"unicode/utf8"
 
 	"github.com/readdress/readdress/internal/serve/httpcopy"
@@ -18,43 +17,47 @@ import (
 	"github.com/readdress/readdress/rewrite"
 )
 
-// A guardedPrefix is ASCII in lower case.
-type guardedPrefix struct {
-	whole  string // without a final slash
-	ending string // its last segment, or the last maxEnding bytes of that
-}
-
 // maxEnding bounds the work of a search for each byte of a path. A shorter ending can only match more.
 const maxEnding = 32
 
-type guardedPrefixes []guardedPrefix
+// guardedPrefixes has each prefix as a name without a final slash, and each of its segments as a folder.
+type guardedPrefixes struct{ root *nameTree }
 
 func parseGuardedPrefixes(texts []string) (guardedPrefixes, error) {
 	if len(texts) == 0 {
-		return nil, errors.New("there is no prefix: name one, such as /admin, or use GuardExcept to check every path")
+		return guardedPrefixes{}, errors.New("there is no prefix: name one, such as /admin, or use GuardExcept to check every path")
 	}
-	var prefixes guardedPrefixes
+	prefixes := guardedPrefixes{new(nameTree)}
 	for _, text := range texts {
 		if fault := faultOfLiteralPath(text); fault != "" {
-			return nil, fmt.Errorf("the prefix %.128q %s: write a literal path such as /admin, which also guards "+
+			return guardedPrefixes{}, fmt.Errorf("the prefix %.128q %s: write a literal path such as /admin, which also guards "+
 				"everything below it but not /admin-api, or list the open paths with GuardExcept%s", text, fault, warningForWildcard(text))
 		}
 		if i := strings.IndexFunc(text, hasManySpellings); i >= 0 {
 			c, _ := utf8.DecodeRuneInString(text[i:])
 			folder, _ := path.Split(text[:i]) // a part of the segment would not cover the page
-			return nil, fmt.Errorf("the prefix %.128q has %q at offset %d, which servers accept in too many spellings: "+
+			return guardedPrefixes{}, fmt.Errorf("the prefix %.128q has %q at offset %d, which servers accept in too many spellings: "+
 				"guard all of %.128q, or list the open paths with GuardExcept", text, c, i, folder)
 		}
-		prefixes = append(prefixes, newGuardedPrefix(text))
+		prefixes.add(text)
 	}
 	return prefixes, nil
 }
 
-func newGuardedPrefix(text string) guardedPrefix {
-	folder, segment := path.Split(strings.ToLower(strings.TrimSuffix(text, "/")))
+// add stores folders without their final dots, so that /a./b also guards /a/b, as it must on Windows. A request
+// that has those dots is then found as a disguise.
+func (prefixes guardedPrefixes) add(text string) {
+	folders, last := path.Split(strings.ToLower(strings.TrimSuffix(text, "/")))
 	// As parts of the name, the final dot of a gRPC package and the anchor of an expression would miss their pages.
-	name := cmp.Or(strings.TrimRight(segment, ".$"), segment)
-	return guardedPrefix{whole: folder + name, ending: name[max(0, len(name)-maxEnding):]}
+	name := cmp.Or(strings.TrimRight(last, ".$"), last)
+	ending := name[max(0, len(name)-maxEnding):]
+	parent, folder := prefixes.root, prefixes.root
+	for segment := range strings.SplitSeq(folders+name, "/") {
+		parent, folder = folder, folder.grow(plainName(segment)+"/")
+		folder.endings = cmp.Or(folder.endings, new(nameTree))
+		folder.endings.grow(ending).endsName = true
+	}
+	parent.grow(name).endsName = true
 }
 
 // hasManySpellings is true for ";", and for whatever begins or needs an escape.
@@ -152,35 +155,26 @@ func cutName(path string) (name, rest string) {
 // mayBeReached reports whether a request for a decoded path may reach a guarded one. reachesBelow says that it
 // also acts on all that is below its path.
 func (prefixes guardedPrefixes) mayBeReached(path string, reachesBelow bool) bool {
-	mayBeDisguised := hasOddSegment(path) // which is quicker to tell once than for each prefix
-	for _, p := range prefixes {
-		mayBeInside := beginsWithName(path, p.whole) || mayBeDisguised && p.mayBeDisguisedIn(path)
-		if mayBeInside || reachesBelow && p.mayLieBelow(path) {
-			return true
-		}
-	}
-	return false
+	return prefixes.root.begins(path) || prefixes.mayBeDisguisedIn(path) || reachesBelow && prefixes.mayLieBelow(path)
 }
 
-// mayLieBelow reports whether some server might read a decoded path as a folder above p, as it might /files,
+// mayLieBelow reports whether some server might read a decoded path as a folder above a prefix, as it might /files,
 // /FILES/. and /files;x for /files/private.
-func (p guardedPrefix) mayLieBelow(path string) bool {
+func (prefixes guardedPrefixes) mayLieBelow(path string) bool {
 	if strings.HasPrefix(path, "//") { // which can be read as a host
 		return true
 	}
-	remaining := p.whole
+	folder := prefixes.root.child('/')
 	for segment := range strings.SplitSeq(path, "/") {
 		name := plainName(segment)
 		if strings.ContainsAny(name, `%\`) { // see mayBeDroppedOrDivided
 			return true
 		}
 		if name != "" {
-			var expected string
-			expected, remaining, _ = strings.Cut(strings.TrimPrefix(remaining, "/"), "/")
-			rest, isSame := cutFolded(name, plainName(expected))
-			if !isSame || rest != "" {
-				return false
-			}
+			folder = folder.subfolder(name)
+		}
+		if folder == nil {
+			return false
 		}
 		if strings.Contains(segment, ";") { // the further slashes may be escaped ones, within the parameter
 			return true
@@ -195,18 +189,20 @@ func plainName(segment string) string {
 	return strings.TrimLeft(strings.TrimRight(name, ". "), " ")
 }
 
-// mayBeDisguisedIn reports whether some server might find p in a decoded path that does not begin with it. It predicts no
-// server, but relies on what all have in common: with no ".." to follow, a plain segment stays what and where it is.
-func (p guardedPrefix) mayBeDisguisedIn(path string) bool {
-	rest := fromFirstOtherSegment(path, p.whole)
-	segment, _, _ := strings.Cut(rest, "/")
-	return mayBeDroppedOrDivided(segment) && p.mayEndIn(rest)
-}
-
-// mayEndIn reports whether some server might find the last segment of p anywhere in a decoded text.
-func (p guardedPrefix) mayEndIn(text string) bool {
-	maySpellAnything := strings.Contains(text, "%") // to a server that decodes it again
-	return maySpellAnything || containsName(text, p.ending)
+// mayBeDisguisedIn reports whether some server might find a prefix in a decoded path that does not begin with it. It predicts
+// no server, but relies on what all have in common: with no ".." to follow, a plain segment stays what and where it is.
+// So the plain segments at the start choose a folder, and from the first other one on, any prefix in that folder may end anywhere.
+func (prefixes guardedPrefixes) mayBeDisguisedIn(path string) bool {
+	folder, rest := prefixes.root.child('/'), strings.TrimPrefix(path, "/")
+	for folder != nil && rest != "" {
+		segment, after, _ := strings.Cut(rest, "/")
+		if mayBeDroppedOrDivided(segment) {
+			maySpellAnything := strings.Contains(rest, "%") // to a server that decodes it again
+			return maySpellAnything || folder.endings.occursIn(rest)
+		}
+		folder, rest = folder.subfolder(segment), after
+	}
+	return false
 }
 
 // mayBeDroppedOrDivided reports whether some server takes a segment for another one, for none, or for several.
@@ -220,65 +216,4 @@ func mayBeDroppedOrDivided(segment string) bool {
 		mayBeDecoded     = strings.Contains(segment, "%")  // again, as behind a second proxy
 	)
 	return mayBeMerged || mayLoseDots || mayBeTrimmed || mayHaveParameter || mayHaveSeparator || mayBeDecoded
-}
-
-// hasOddSegment reports whether mayBeDroppedOrDivided holds for a segment of path, other than an empty last one.
-func hasOddSegment(path string) bool {
-	for segment := range strings.SplitSeq(strings.TrimSuffix(strings.TrimPrefix(path, "/"), "/"), "/") {
-		if mayBeDroppedOrDivided(segment) {
-			return true
-		}
-	}
-	return false
-}
-
-// fromFirstOtherSegment returns path from the first segment on in which it differs from prefix.
-func fromFirstOtherSegment(path, prefix string) string {
-	for segment := range strings.SplitAfterSeq(prefix, "/") {
-		rest, isSame := cutFolded(path, segment)
-		if !isSame || !strings.HasSuffix(segment, "/") { // the last one differs in what follows it
-			break
-		}
-		path = rest
-	}
-	return path
-}
-
-func containsName(text, name string) bool {
-	for i := range text {
-		if beginsWithName(text[i:], name) {
-			return true
-		}
-	}
-	return false
-}
-
-// beginsWithName reports whether text begins with name, and not with a longer one such as name-2. Anything
-// else may end the name for some server: Rails reads /admin.json as /admin, and Tomcat does so with /admin;x.
-func beginsWithName(text, name string) bool {
-	rest, ok := cutFolded(text, name)
-	return ok && (rest == "" || !continuesName(rest[0]))
-}
-
-func continuesName(c byte) bool {
-	return 'a' <= c && c <= 'z' || 'A' <= c && c <= 'Z' || '0' <= c && c <= '9' || c == '-' || c == '_'
-}
-
-// cutFolded is strings.CutPrefix for a prefix of ASCII in lower case, and a text in any case. Going through
-// the upper case covers the servers that compare in either: Fastify can read the Kelvin sign as "k", and
-// the upper case of the long s is "S".
-func cutFolded(text, prefix string) (rest string, ok bool) {
-	for i := range len(prefix) {
-		c, width := utf8.DecodeRuneInString(text)
-		if c < utf8.RuneSelf {
-			c = rune(escape.LowerCase[c])
-		} else {
-			c = unicode.ToLower(unicode.ToUpper(c))
-		}
-		if c != rune(prefix[i]) {
-			return "", false
-		}
-		text = text[width:]
-	}
-	return text, true
 }
