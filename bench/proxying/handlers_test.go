@@ -101,7 +101,7 @@ func guardJobs() (jobs []job) {
 			next.ServeHTTP(w, r)
 		})
 	}
-	for _, n := range []int{1, 50} {
+	for _, n := range []int{1, 50, 1000} {
 		var guarded, open []string
 		for i := range n - 1 {
 			guarded, open = append(guarded, fmt.Sprint("/team-", i, "/settings")), append(open, fmt.Sprint("/pages-", i, "/"))
