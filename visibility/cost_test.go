@@ -4,6 +4,7 @@ package visibility_test
 
 import (
 	"fmt"
+	"net/netip"
 	"testing"
 
 	"github.com/readdress/readdress/internal/test/cost"
@@ -100,5 +101,41 @@ func TestUpdateWork(t *testing.T) {
 		}
 		one := visibility.Changes{Set: []visibility.Entry{serviceEntry(nsName(0), "more", 1, "more.example.com")}}
 		return updates(mustIndex(t, byLabel(t), nil, nil, all...), one)
+	})
+}
+
+// wideEntry returns an entry with n hosts and n addresses that is exported to n namespaces.
+func wideEntry(namespace string, n int) visibility.Entry {
+	e := serviceEntry(namespace, "wide", 1)
+	for i := range n {
+		e.Hosts = append(e.Hosts, fmt.Sprintf("h%d.example.com", i))
+		e.Addresses = append(e.Addresses, netip.PrefixFrom(netip.AddrFrom4([4]byte{10, 0, byte(i >> 8), byte(i)}), 32))
+		e.ExportTo = append(e.ExportTo, nsName(i))
+	}
+	return e
+}
+
+// An entry costs the sum of its hosts, addresses and exportTo items, and not their product.
+func TestWideEntryWork(t *testing.T) {
+	c, r := cost.NewCounter(t), byLabel(t)
+	index := func(plane visibility.DataPlane, entries ...visibility.Entry) *visibility.Index {
+		return mustIndex(t, r, nil, &visibility.IndexOptions{DataPlane: plane}, entries...)
+	}
+	planes := map[string]visibility.DataPlane{"Envoy": visibility.Envoy, "Gateway": visibility.Gateway, "Ambient": visibility.Ambient}
+	for name, plane := range planes {
+		c.Linear("two entries that overlap on "+name, 100, func(n int) func() {
+			whole, half := wideEntry("a", n), wideEntry("b", n/2)
+			half.Addresses = nil // so that the shared hosts need a second view, for DNS
+			return func() { index(plane, whole, half) }
+		})
+	}
+	c.Linear("relabel the owner", 100, func(n int) func() {
+		x := index(visibility.Envoy, wideEntry("a", n))
+		return func() {
+			_, err := x.With(visibility.Changes{Namespaces: map[string]map[string]string{"a": {"level": "PUBLIC"}}})
+			if err != nil {
+				t.Error(err)
+			}
+		}
 	})
 }

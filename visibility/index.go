@@ -94,8 +94,12 @@ type namespace struct {
 // plane that obeys exportTo, an invalid exportTo item is reported too,
 // but its entry stays in the index.
 //
-// With a nil or zero Resolver everything is hidden, including Services. Apart
-// from sorting, the cost is linear in the hosts, addresses and exportTo items.
+// With a nil or zero Resolver everything is hidden, including Services.
+//
+// Apart from sorting, the cost is linear in the hosts, addresses and exportTo items, where
+// the mesh's default counts for each entry that uses it. There is one exception on [Envoy]
+// and [Gateway]: if other entries have some of an entry's hosts or addresses too, its exportTo
+// items count again for each different set of entries with which it shares one.
 func NewIndex(r *Resolver, namespaces map[string]map[string]string, entries []Entry, opts *IndexOptions) (*Index, error) {
 	if opts == nil {
 		opts = new(IndexOptions)

@@ -90,8 +90,22 @@ func (s *stream) entry() visibility.Entry {
 		Hosts:     s.subset(hostsOfSmallWorld, 3),
 		Addresses: s.subset(prefixesOfSmallWorld, 3),
 	}
-	if s.below(2) == 1 {
+	export := s.below(4)
+	if export%2 == 1 {
 		e.ExportTo = s.subset([]string{"*", ".", "~", "a", "b", "c", "d"}, 3)
+	}
+	if export == 3 {
+		return exportedWidely(e, e.ExportTo...)
+	}
+	return e
+}
+
+// exportedWidely exports e to some clients and to many bystanders, because an index shares
+// slots only for entries with a long exportTo.
+func exportedWidely(e visibility.Entry, clients ...string) visibility.Entry {
+	e.ExportTo = slices.Clone(clients)
+	for i := range 12 {
+		e.ExportTo = append(e.ExportTo, nsName(i))
 	}
 	return e
 }
@@ -259,6 +273,35 @@ func TestSmallWorlds(t *testing.T) {
 	worlds := testsize.Of(t, 75, 300)
 	for range worlds {
 		checkSmallWorld(t, randomBytes(random, 400))
+	}
+}
+
+// Hosts and addresses with the same entries share a slot. Changing one of them must leave the
+// others alone, and a host in the cluster's domain must keep its own rule for DNS.
+func TestSharedSlotsAgainstReference(t *testing.T) {
+	wide := exportedWidely(serviceEntry("a", "wide", 2, hostsOfSmallWorld...), "a", "b", "c")
+	addressed := exportedWidely(serviceEntry("b", "addressed", 3, hostsOfSmallWorld[2:]...), "b", "d")
+	addressed.Addresses = prefixesOfSmallWorld
+	narrow := exported(at(serviceEntry("c", "narrow", 1, "other.net"), "10.0.0.1"), "b", "c")
+	for _, plane := range []visibility.DataPlane{visibility.Ambient, visibility.Envoy, visibility.Gateway} {
+		f := &reference{resolver: visibility.Off(), opts: visibility.IndexOptions{DataPlane: plane, Unknown: visibility.UnknownAll}}
+		x := mustIndex(t, f.resolver, nil, &f.opts)
+		for _, c := range []visibility.Changes{
+			{Set: []visibility.Entry{wide, addressed}},
+			{Set: []visibility.Entry{narrow}},
+			{Set: []visibility.Entry{exportedWidely(wide, "c", "d")}},
+			{Remove: []visibility.Ref{addressed.Ref}},
+			{Remove: []visibility.Ref{narrow.Ref}},
+		} {
+			was := *f
+			f.apply(c)
+			y, err := x.With(c)
+			require.NoError(t, err)
+			f.check(t, y)
+			was.check(t, x)
+			checkDiff(t, visibility.Diff(x, y), &was, f)
+			x = y
+		}
 	}
 }
 

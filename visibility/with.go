@@ -4,6 +4,7 @@ package visibility
 
 import (
 	"fmt"
+	"hash/maphash"
 	"maps"
 	"net/netip"
 	"slices"
@@ -29,14 +30,14 @@ type Changes struct {
 //
 // The cost depends on the hosts and addresses of the affected entries,
 // including those whose visibility a relabelling changes, and on how many other
-// entries share them. The size of the index adds only one slice header copy per
-// 64 entries or so.
+// entries share them. The exportTo items of all these count as in NewIndex, in each
+// call anew. The size of the index adds only one slice header copy per 64 entries or so.
 func (x *Index) With(c Changes) (*Index, error) {
 	if x == nil || x.entries == nil {
 		return NewIndex(nil, c.Namespaces, c.Set, nil)
 	}
 	y := *x
-	e := edit{Index: &y, removed: make(map[*record]bool)}
+	e := edit{Index: &y, removed: make(map[*record]bool), slots: make(map[slotKey]slot)}
 	e.begin()
 	added := e.parse(c.Set)
 	for _, ref := range c.Remove {
@@ -63,6 +64,13 @@ type edit struct {
 	errs    Errors
 	removed map[*record]bool
 	added   []*record
+	slots   map[slotKey]slot // those that sharedSlot has built
+}
+
+// A slotKey stands for the arguments of newSlot.
+type slotKey struct {
+	hash     uint64 // of the candidates
+	headless bool
 }
 
 // begin replaces the tables shared with the old index by editable copies.
@@ -239,6 +247,27 @@ func (e *edit) editNamespace(edited map[string]*namespace, name string) *namespa
 	return &after
 }
 
+// sharedSlot is like newSlot, but builds only one slot for all the hosts and addresses
+// that have the same candidates. A slot has an override for each namespace in a scope,
+// so an entry would otherwise cost its hosts times its exportTo items.
+func (e *edit) sharedSlot(candidates []*record, headless bool) slot {
+	const fewClients = 8 // remembering the cheap slots too would slow down ordinary meshes
+	hasManyClients := func(r *record) bool { return len(r.scope.names) > fewClients }
+	if !slices.ContainsFunc(candidates, hasManyClients) {
+		return e.newSlot(candidates, headless)
+	}
+	key := slotKey{headless: headless}
+	for _, r := range candidates {
+		key.hash += maphash.Comparable(e.seed, r)
+	}
+	s := e.slots[key]
+	if !slices.Equal(s.candidates, candidates) {
+		s = e.newSlot(candidates, headless)
+		e.slots[key] = s
+	}
+	return s
+}
+
 func (e *edit) rebuildHostSlot(key string, added []*record) {
 	before := e.host(key)
 	var candidates []*record
@@ -248,7 +277,7 @@ func (e *edit) rebuildHostSlot(key string, added []*record) {
 	candidates = e.merge(candidates, added)
 	var after *hostSlot
 	if len(candidates) > 0 {
-		after = &hostSlot{key, e.newSlot(candidates, strings.HasSuffix(key, e.serviceSuffix))}
+		after = &hostSlot{key, e.sharedSlot(candidates, strings.HasSuffix(key, e.serviceSuffix))}
 	}
 	e.hosts.replace(e.hashName(key), before, after)
 	if strings.HasPrefix(key, ".") {
@@ -265,7 +294,7 @@ func (e *edit) rebuildAddressSlot(key netip.Prefix, added []*record) {
 	candidates = e.merge(candidates, added)
 	var after *addressSlot
 	if len(candidates) > 0 {
-		after = &addressSlot{key, e.newSlot(candidates, true)}
+		after = &addressSlot{key, e.sharedSlot(candidates, true)}
 	}
 	e.addresses.replace(e.hashPrefix(key), before, after)
 	if !key.IsSingleIP() {
