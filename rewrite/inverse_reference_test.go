@@ -135,17 +135,19 @@ func (k knownRewrite) onlyOwnPathArrives(own, mapped, query string) bool {
 	if k.program == nil || err != nil || leadsAway(goal.Path) {
 		return false
 	}
-	arrives := func(u rewrite.URL) bool {
-		sent, err := applyHooks(k.program, u)
-		gotPath, _ := url.PathUnescape(sent.upstream.Path)
-		wantPath, _ := url.PathUnescape(goal.Path)
-		got, _ := url.ParseQuery(sent.upstream.RawQuery)
-		want, _ := url.ParseQuery(goal.RawQuery)
-		maps.DeleteFunc(got, func(name string, _ []string) bool { return !want.Has(name) })
-		keepsQuery := maps.EqualFunc(got, want, slices.Equal)
-		return err == nil && strings.EqualFold(sent.upstream.Host, k.upstream.Host) && gotPath == wantPath && keepsQuery
-	}
-	return arrives(goal) && !arrives(next)
+	return k.arrives(goal, goal) && !k.arrives(next, goal)
+}
+
+// arrives reports whether the rules send a request for u to the upstream, with the path and the query values of goal.
+func (k knownRewrite) arrives(u, goal rewrite.URL) bool {
+	sent, err := applyHooks(k.program, u)
+	gotPath, _ := url.PathUnescape(sent.upstream.Path)
+	wantPath, _ := url.PathUnescape(goal.Path)
+	got, _ := url.ParseQuery(sent.upstream.RawQuery)
+	want, _ := url.ParseQuery(goal.RawQuery)
+	maps.DeleteFunc(got, func(name string, _ []string) bool { return !want.Has(name) })
+	keepsQuery := maps.EqualFunc(got, want, slices.Equal)
+	return err == nil && strings.EqualFold(sent.upstream.Host, k.upstream.Host) && gotPath == wantPath && keepsQuery
 }
 
 func (k knownRewrite) isUpstream(scheme, authority string) bool {
@@ -271,15 +273,61 @@ func leadsOut(path string) bool {
 	return false
 }
 
-// leadsTo judges what location does not map: a relative reference, or a path that has passed a rule. It reports
-// whether the rules turn the path of mapped into the one that the upstream has meant by written.
-func (k knownRewrite) leadsTo(mapped, written string) bool {
-	pathOf := func(value string) string { return rfc3986.FindStringSubmatch(value)[5] }
-	goal := pathOf(written)
-	if m := rfc3986.FindStringSubmatch(written); m[3] == "" && !strings.HasPrefix(goal, "/") {
-		goal = (&url.URL{Path: k.upstream.Path}).ResolveReference(&url.URL{Path: goal}).Path
+// mayBecome judges what location does not map: a relative reference, or a path that has passed a rule.
+//
+// A mapped URL that arrives is right. One that does not is wrong if the value as written would have arrived. If
+// neither does, the client loses nothing, but the URL must still undo the rewrite of this request.
+func (k knownRewrite) mayBecome(written, mapped string) bool {
+	from, to := rfc3986.FindStringSubmatch(written), rfc3986.FindStringSubmatch(mapped)
+	tail := from[6] + from[8]
+	isForeign := from[3] != "" && !k.isUpstream(from[2], from[4])
+	leavesProxy := to[3] != "" && to[4] != k.client.Host && to[4] != k.clientHostFor(to[2])
+	if isForeign || leavesProxy || to[6]+to[8] != tail {
+		return false
 	}
-	next := rewrite.URL{Scheme: k.client.Scheme, Host: k.client.Host, Path: cmp.Or(pathOf(mapped), "/"), RawQuery: rfc3986.FindStringSubmatch(mapped)[7]}
-	sent, err := applyHooks(k.program, next)
-	return err == nil && oneSpelling(sent.upstream.Path) == oneSpelling(cmp.Or(goal, "/"))
+	goal, next := k.follow(k.upstream.Path, written), k.follow(k.client.Path, mapped)
+	if k.arrives(next, goal) {
+		return true
+	}
+	if k.arrives(k.follow(k.client.Path, written), goal) {
+		return false
+	}
+	if _, _, ok := k.prefixes(); ok && from[3] == "" && mapped == k.location(resolvePath(k.upstream.Path, from[5])+tail) {
+		return true
+	}
+	return k.someHookGives(next, goal.Path)
+}
+
+// someHookGives reports whether the rules turn u into a path, even if a later hook then changes or refuses it.
+func (k knownRewrite) someHookGives(u rewrite.URL, path string) bool {
+	for _, h := range rewrite.Hooks() {
+		_, err := k.program.Apply(h, &u, nil)
+		if err != nil {
+			return false
+		}
+		if oneSpelling(u.Path) == oneSpelling(path) {
+			return true
+		}
+	}
+	return false
+}
+
+// follow returns the request that a client sends to the proxy if the page at base redirects it to value.
+func (k knownRewrite) follow(base, value string) rewrite.URL {
+	m := rfc3986.FindStringSubmatch(value)
+	if m[3] != "" {
+		base = "/"
+	}
+	segments := strings.Split(m[5], "/")
+	for i, segment := range segments {
+		if plain := oneSpelling(segment); plain == "." || plain == ".." { // browsers resolve escaped dots too
+			segments[i] = plain
+		}
+	}
+	return rewrite.URL{Scheme: k.client.Scheme, Host: k.client.Host, Path: resolvePath(base, strings.Join(segments, "/")), RawQuery: m[7]}
+}
+
+// resolvePath resolves a path against base as RFC 3986 does, and leaves the escapes of both as they are.
+func resolvePath(base, path string) string {
+	return (&url.URL{Path: base}).ResolveReference(&url.URL{Path: path}).Path
 }

@@ -203,7 +203,7 @@ func likeReference(t *testing.T, k knownRewrite, value string) bool {
 		if got != "" || !changed {
 			t.Errorf("%v became %v: Location of %q is %q", k.client, k.upstream, value, got)
 		}
-	} else if want := k.location(value); got != want && !(want == value && k.leadsTo(got, value)) {
+	} else if want := k.location(value); got != want && !(want == value && k.mayBecome(value, got)) {
 		t.Errorf("%v became %v: Location of %q is %q, want %q", k.client, k.upstream, value, got, want)
 	}
 	for header, method := range inverseMethods {
