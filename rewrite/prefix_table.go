@@ -13,7 +13,8 @@ import (
 	"strings"
 )
 
-// minTable is the number of rules from which a table is faster than fusion, by the mean of a hit and a miss.
+// minTable is the number of rules from which a table is clearly faster than fusion, by the mean of a hit and a miss, as
+// BenchmarkTable shows. Below it, fusion is about as fast, and copies a path only once however many rules match.
 const minTable = 8
 
 // maxTableWork bounds the bytes of the paths on which tables try a rule for one request. Each match copies the path, and
@@ -28,9 +29,10 @@ type prefixTable struct {
 }
 
 type tableKey struct {
-	text   string
-	parent int          // the index of the longest other key with which text begins, or -1
-	ranks  []prefixRank // of the prefixes with this text, in ascending order
+	text      string
+	parent    int          // the index of the longest other key with which text begins, or -1
+	ranks     []prefixRank // of the prefixes with this text, in ascending order
+	bySegment bool         // all of them match only whole segments
 }
 
 // A prefixRank names one prefix of one step. Prefixes are tried in the order of their ranks.
@@ -67,7 +69,8 @@ func newTable(steps []step, first, end int) *prefixTable {
 		}
 	}
 	for i, text := range slices.Sorted(maps.Keys(byText)) {
-		t.keys = append(t.keys, tableKey{text, t.longestPrefix(text, i-1), byText[text]})
+		isOfText := func(r prefixRank) bool { return !steps[r.step()].bySegment() }
+		t.keys = append(t.keys, tableKey{text, t.longestPrefix(text, i-1), byText[text], !slices.ContainsFunc(byText[text], isOfText)})
 	}
 	return t
 }
@@ -99,9 +102,12 @@ func (t *prefixTable) next(path string, from prefixRank, s *Scratch) prefixRank 
 	text, best := t.keyOf(path, s), rankOf(t.end, 0)
 	after := sort.Search(len(t.keys), func(i int) bool { return t.keys[i].text > text })
 	for at := t.longestPrefix(text, after-1); at >= 0; at = t.keys[at].parent {
-		ranks := t.keys[at].ranks
-		if i, _ := slices.BinarySearch(ranks, from); i < len(ranks) {
-			best = min(best, ranks[i])
+		key := &t.keys[at]
+		if key.bySegment && len(text) > len(key.text) && text[len(key.text)] != '/' {
+			continue
+		}
+		if i, _ := slices.BinarySearch(key.ranks, from); i < len(key.ranks) {
+			best = min(best, key.ranks[i])
 		}
 	}
 	return best
