@@ -81,10 +81,11 @@ func (r Result) programToCheck() (first *Program) {
 // trialScratches has the memory for the URLs of prefersUnmapped, none of which outlives it.
 var trialScratches = sync.Pool{New: func() any { return new(Scratch) }}
 
-// prefersUnmapped reports whether the path and query that the upstream has written arrive, while those of
-// mapped do not. v.program is nil if the rules are too simple to need this check.
-func (v *Inverse) prefersUnmapped(written reference, mapped *urlPieces) bool {
-	unchanged := splitText{mapped[piecePrefix], mapped[pieceRest]}.equal(written.path) && mapped[pieceTail] == written.tail
+// prefersUnmapped reports whether the path and query that the upstream has written arrive, while those of mapped do not.
+// asked is the path that a client would make of the unmapped URL, which differs from the upstream's for a relative one.
+// v.program is nil if the rules are too simple to need this check.
+func (v *Inverse) prefersUnmapped(written reference, asked string, mapped *urlPieces) bool {
+	unchanged := splitText{mapped[piecePrefix], mapped[pieceRest]}.equal(asked) && mapped[pieceTail] == written.tail
 	if unchanged || v.program == nil {
 		return false
 	}
@@ -92,8 +93,7 @@ func (v *Inverse) prefersUnmapped(written reference, mapped *urlPieces) bool {
 	defer trialScratches.Put(s)
 	defer s.Reuse()
 
-	// Make the two requests that the client could send: viaMapped is /docs/old, and goal is /manual/old. So goal is
-	// both the unmapped request and what the upstream should get.
+	// viaMapped is the request for /docs/old, and goal is /manual/old, which the upstream should get.
 	goal, goalIsClean := v.requestAfter(written.path, written.tail, s)
 	viaMapped, mappedIsClean := v.requestAfter(s.concat(mapped[piecePrefix], mapped[pieceRest]), mapped[pieceTail], s)
 	if !goalIsClean || doubleSlash(goal.Path) { // rules reduce "//" to one slash on purpose
@@ -115,13 +115,14 @@ func (v *Inverse) prefersUnmapped(written reference, mapped *urlPieces) bool {
 	// The mapped URL fails, or the program cannot tell. In the gateway, the Site can judge both URLs. Elsewhere,
 	// only the program can say that the unmapped URL arrives. In both cases, the user's Router may object.
 	scheme := mapped[pieceScheme]
+	unmapped, _ := v.requestAfter(asked, written.tail, s)
 	if v.follower.Site != nil {
 		mappedArrives := mappedIsClean && v.arrivesBySite(viaMapped, goal, scheme)
-		ok = !mappedArrives && v.arrivesBySite(goal, goal, scheme)
+		ok = !mappedArrives && v.arrivesBySite(unmapped, goal, scheme)
 	} else {
-		ok = rulesAreKnown && arrivesByRules(goal)
+		ok = rulesAreKnown && arrivesByRules(unmapped)
 	}
-	return ok && (v.router == nil || v.router.SameRoute(v.asRequest(goal, scheme)))
+	return ok && (v.router == nil || v.router.SameRoute(v.asRequest(unmapped, scheme)))
 }
 
 // requestAfter returns the clean URL that a client asks for after a redirect to path and tail (query, fragment).

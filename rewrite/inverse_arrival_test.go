@@ -227,3 +227,17 @@ func TestArrivalWork(t *testing.T) {
 		return func() { v.Location(location) }
 	})
 }
+
+func TestARelativeLocationIsKeptIfOnlyThatArrives(t *testing.T) {
+	p := rewrite.MustCompile([]rewrite.Rule{
+		{Action: rewrite.RewritePath("^/a/b$", "/")},
+		{Hook: rewrite.Forward, Action: rewrite.Last(rewrite.TrimPathPrefix("/a"))},
+		{Hook: rewrite.Forward, Action: rewrite.ReplacePathPrefix("/x", "/y")},
+	}, nil)
+	client := rewrite.URL{Scheme: "http", Host: "shop.example", Path: "/a/b"}
+	sent := client
+	result, _ := p.Apply(rewrite.AfterLocation, &sent, nil)
+	if got, _ := rewrite.NewInverse(client, sent, result).Location("x"); got != "x" {
+		t.Errorf("got %s, which the rules send to /y", got)
+	}
+}

@@ -29,7 +29,7 @@ func (v *Inverse) mapRelative(value string) (to urlPieces, ok bool) {
 	query, _, _ := strings.Cut(strings.TrimPrefix(tail, "?"), "#")
 	_, keepsPrefix := cutSegments(resolved, v.client.prefix) // outside it, a router may choose other rules
 	arrivesAnyway := to.equal(resolved+tail) || keepsPrefix && v.history.hasPageRules() && v.history.arrives(resolved, query, meant, query)
-	return to, ok && !arrivesAnyway
+	return to, ok && !arrivesAnyway && !(resolved != "" && v.prefersUnmapped(reference{path: meant, tail: tail}, resolved, &to))
 }
 
 // isRelative reports whether a reference with this path and tail has neither a scheme nor a host, and leads

@@ -106,7 +106,7 @@ func (v *Inverse) mapURL(value string) (to urlPieces, ok bool) {
 	if !v.mapPath(ref, &to) {
 		return to, false
 	}
-	if v.prefersUnmapped(ref, &to) { // another rule would take the mapped path; see inverse_arrival.go
+	if v.prefersUnmapped(ref, ref.path, &to) { // another rule would take the mapped path; see inverse_arrival.go
 		to[piecePrefix], to[pieceRest], to[pieceTail] = "", ref.path, ref.tail
 	}
 	// A redirect to the https form of the request's own URL would become a loop if it were mapped to http.
