@@ -40,12 +40,11 @@ func scanPath(path string) uint8 {
 		return pathBad
 	}
 	var bits uint8
-	i := 0
-	for ; i+8 <= len(path); i += 8 {
-		bits |= pathBits8(path[i : i+8])
-	}
-	if i > 0 {
-		bits |= pathBits8(path[len(path)-8:])
+	if len(path) >= 8 {
+		bits = pathBits8(path[len(path)-8:])
+		for rest := path; len(rest) > 8; rest = rest[8:] {
+			bits |= pathBits8(rest)
+		}
 	} else {
 		for i := range len(path) {
 			bits |= pathBits[path[i]]
@@ -149,11 +148,11 @@ func queryIsClean(q string) bool {
 		}
 		return true
 	}
-	bad := uint64(0)
-	for i := 0; i+8 <= len(q); i += 8 {
-		bad |= badQueryBytes(load64(q, i))
+	bad := badQueryBytes(load64(q, len(q)-8))
+	for ; len(q) > 8; q = q[8:] {
+		bad |= badQueryBytes(load64(q, 0))
 	}
-	return bad|badQueryBytes(load64(q, len(q)-8)) == 0
+	return bad == 0
 }
 
 // badQueryBytes returns a non-zero value if any of the eight bytes in w is
