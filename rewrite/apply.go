@@ -55,9 +55,9 @@ func (p *Program) Apply(h Hook, u *URL, s *Scratch) (Result, error) {
 		return hook.applyMachine(u, s, in, 0, nil)
 	case hook.touches == QueryChanged:
 		changed, err := hook.storeQuery(u, s, nil)
-		return Result{changed: changed}, err
+		return hook.resultWithoutPath(changed), err
 	case hook.touches&(PathChanged|QueryChanged) == 0:
-		return Result{changed: u.setAuthority(&hook.authority)}, nil
+		return hook.resultWithoutPath(u.setAuthority(&hook.authority)), nil
 	}
 
 	// The walk. The commonest rewrites are so quick that each call would add a tenth to their time, so a

@@ -255,6 +255,9 @@ func (c *shortcut) apply(hook *hookProgram, in *inst, u *URL, s *Scratch) (r Res
 		r.changed |= u.setAuthority(&hook.authority)
 	}
 	s.endedBy = endedBy
+	if r.hook == nil {
+		return hook.resultWithoutPath(r.changed), nil
+	}
 	return r, nil
 }
 

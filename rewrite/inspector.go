@@ -2,6 +2,7 @@ package rewrite
 
 import (
 	"slices"
+	"strings"
 	"sync"
 
 	"github.com/readdress/readdress/internal/inspect"
@@ -58,7 +59,7 @@ func (inspector) Exchange(v Inverse) inspect.Exchange { return v.exchange }
 // only schemes and hosts, by claiming that the path rewrite is known (v.derived) and has changed nothing.
 // asked is the client's URL, with which v avoids turning a redirect to https into a loop.
 func (inspector) KeepingPaths(v Inverse, asked URL) Inverse {
-	v.client.prefix, v.upstream.prefix, v.history, v.derived = "", "", nil, true
+	v.client.prefix, v.upstream.prefix, v.history, v.derived, v.cookiePaths = "", "", nil, true, nil
 	v.path, v.query = asked.Path, asked.RawQuery
 	return v
 }
@@ -106,11 +107,21 @@ func (inspector) MapCookie(v Inverse, value string) (string, inspect.Outcome) {
 	return mapped, v.outcome(ok, isExplicit)
 }
 
-// ForManyValues makes v replay the rules at most once. Otherwise each path outside a renamed prefix would cause a replay.
+func (inspector) CookieOf(value string) inspect.Cookie {
+	path, domain := cookieAttributes(value)
+	pair, _, _ := strings.Cut(value, ";")
+	name, _, _ := strings.Cut(pair, "=")
+	return inspect.Cookie{Name: name, Path: path.of(value), Domain: strings.ToLower(strings.TrimPrefix(domain.of(value), "."))}
+}
+
+// ForManyValues makes v replay the rules at most once, and undo them once for each Path of a cookie.
 func (inspector) ForManyValues(v Inverse) Inverse {
 	if v.needsReplay() {
 		original := v
 		v.replayed = sync.OnceValue(original.historyForOtherPaths)
+	}
+	if v.needsReplay() || v.history != nil {
+		v.cookiePaths = map[string]cookiePathResult{}
 	}
 	return v
 }

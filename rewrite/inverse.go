@@ -23,15 +23,16 @@ import (
 // byte, which could split the response or disguise a "//", they return "" and true, and
 // the caller must remove the header.
 type Inverse struct {
-	client   endpoint
-	upstream endpoint
-	aliases  []string        // other authorities of the upstream
-	derived  bool            // the path rewrite is known
-	result   Result          // from which the history can be had, if the prefixes turn out not to be enough
-	history  *history        // or nil; if it has page rules, it is used instead of the prefixes
-	replayed func() *history // or nil; remembers the result of historyForOtherPaths
-	mappings *Mappings
-	without  uint8 // a bit for each MappingKind that is not derived
+	client      endpoint
+	upstream    endpoint
+	aliases     []string                    // other authorities of the upstream
+	derived     bool                        // the path rewrite is known
+	result      Result                      // from which the history can be had, if the prefixes turn out not to be enough
+	history     *history                    // or nil; if it has page rules, it is used instead of the prefixes
+	replayed    func() *history             // or nil; remembers the result of historyForOtherPaths
+	cookiePaths map[string]cookiePathResult // or nil; remembers the results of derivedCookiePath
+	mappings    *Mappings
+	without     uint8 // a bit for each MappingKind that is not derived
 
 	path, query string // that the client asked for
 	exchange    inspect.Exchange
@@ -273,7 +274,12 @@ func hasControl(s string) bool {
 
 // hasControlButTab is hasControl for a header in which a tab is white space.
 func hasControlButTab(s string) bool {
-	return strings.ContainsFunc(s, func(c rune) bool { return c < ' ' && c != '\t' || c == 0x7F })
+	for i := range len(s) {
+		if s[i] < ' ' && s[i] != '\t' || s[i] == 0x7F {
+			return true
+		}
+	}
+	return false
 }
 
 // urlPieces holds a mapped URL in pieces, so that it can be compared with the

@@ -49,7 +49,7 @@ func (v *Inverse) editCookie(value string, path, domain extent, newPath splitTex
 		return "", true
 	}
 	const hostOnly = "__host-"
-	name := strings.TrimLeft(value, " \t")
+	name := extent{0, len(value)}.trimmed(value).of(value)
 	if len(name) >= len(hostOnly) && equalLower(name[:len(hostOnly)], hostOnly) {
 		return value, false
 	}
@@ -111,38 +111,42 @@ func (p splitText) equal(s string) bool {
 // Domain, without surrounding white space. As in RFC 6265, section 5.2, quotes
 // have no special meaning. A missing attribute gives an empty extent.
 func cookieAttributes(value string) (path, domain extent) {
-	at := strings.IndexByte(value, ';')
-	for at >= 0 {
-		from := at + 1
-		end := len(value)
-		at = strings.IndexByte(value[from:], ';')
-		if at >= 0 {
-			at += from
-			end = at
+	for at, end := strings.IndexByte(value, ';'), 0; at >= 0 && at < len(value); at = end {
+		end = len(value)
+		if n := strings.IndexByte(value[at+1:], ';'); n >= 0 {
+			end = at + 1 + n
 		}
-		eq := strings.IndexByte(value[from:end], '=')
-		if eq < 0 {
-			eq = end - from
-		}
-		name := strings.Trim(value[from:from+eq], " \t")
-		isPath := equalLower(name, "path")
-		if !isPath && !equalLower(name, "domain") {
-			continue
-		}
-		s := extent{min(from+eq+1, end), end}
-		for s.from < s.end && isBlank(value[s.from]) {
-			s.from++
-		}
-		for s.from < s.end && isBlank(value[s.end-1]) {
-			s.end--
-		}
-		if isPath {
-			path = s
-		} else if s.from < s.end { // an empty Domain is ignored
-			domain = s
+		attribute := extent{at + 1, end}.trimmed(value)
+		if text, ok := attribute.valueFor("path", value); ok {
+			path = text
+		} else if text, ok := attribute.valueFor("domain", value); ok && text.from < text.end { // an empty Domain is ignored
+			domain = text
 		}
 	}
 	return path, domain
+}
+
+// valueFor locates the value of the attribute s of a cookie, if that has the given name in any case.
+func (s extent) valueFor(name, cookie string) (text extent, ok bool) {
+	if s.end-s.from < len(name) || !equalLower(cookie[s.from:s.from+len(name)], name) {
+		return text, false
+	}
+	text = extent{s.from + len(name), s.end}.trimmed(cookie)
+	if text.from == text.end {
+		return text, true
+	}
+	return extent{text.from + 1, text.end}.trimmed(cookie), cookie[text.from] == '='
+}
+
+// trimmed returns s without the spaces and tabs at its ends.
+func (s extent) trimmed(text string) extent {
+	for s.from < s.end && isBlank(text[s.from]) {
+		s.from++
+	}
+	for s.from < s.end && isBlank(text[s.end-1]) {
+		s.end--
+	}
+	return s
 }
 
 func isBlank(c byte) bool { return c == ' ' || c == '\t' }
@@ -165,6 +169,23 @@ func (v *Inverse) cookiePath(path string) (to splitText, ok bool) {
 	if v.omits(MapCookiePath) || !v.derived {
 		return to, false
 	}
+	mapped, isKnown := v.cookiePaths[path]
+	if !isKnown {
+		mapped.to, mapped.ok = v.derivedCookiePath(path)
+	}
+	if !isKnown && v.cookiePaths != nil {
+		v.cookiePaths[path] = mapped
+	}
+	return mapped.to, mapped.ok
+}
+
+type cookiePathResult struct {
+	to splitText
+	ok bool
+}
+
+// derivedCookiePath undoes the rewrite on a Path that begins with a slash.
+func (v *Inverse) derivedCookiePath(path string) (to splitText, ok bool) {
 	removed, inserted := v.client.prefix, v.upstream.prefix
 	if h := v.history; h.hasPageRules() {
 		removed, inserted = h.prefixes(true)

@@ -3,7 +3,7 @@ package rewrite
 // Result: what Apply did to a URL, kept so that an Inverse can map the URLs in the response back.
 //
 // Apply must not allocate, so a Result cannot list the changes to the path. It points to the hook that has made
-// them, which an Inverse can run again; see inverse_history.go. If only a prefix was replaced, it also has two byte
+// them, which an Inverse can run again; see inverse_replay.go. If only a prefix was replaced, it also has two byte
 // counts, called a splice, which usually make that needless. Trimming /shop from /shop/cart cuts 5 bytes and puts 0.
 
 import (
@@ -42,7 +42,7 @@ func (c Changes) String() string {
 // A Result may refer to its Program. To compare those of two Programs, compare what
 // [Result.Changed] and [Result.Splice] return.
 type Result struct {
-	changed Changes
+	changed Changes // its upper bits name the hooks that have changed something, but have left the path alone
 
 	// With one more field, a Result would not stay in registers, which would slow down the cheapest actions.
 	hook    *hookProgram // the last one whose rules have touched the path, or nil
@@ -95,13 +95,25 @@ func (hook *hookProgram) result(changed Changes, isRebuilt bool, cut, put int) R
 	case isRebuilt || cut > math.MaxInt32:
 		return Result{changed: changed, hook: hook, splice: rebuilt}
 	case cut|put == 0:
-		return Result{changed: changed}
+		return hook.resultWithoutPath(changed)
 	}
 	return Result{changed: changed, hook: hook, splice: splice{int32(cut), int32(put)}}
 }
 
+// resultWithoutPath is result for rules that have not touched the path. A later RewriteURL may match the host or query
+// that they have set, so an Inverse has to know of them. A bit names the hook, because a Result holds only two without allocating.
+func (hook *hookProgram) resultWithoutPath(changed Changes) Result {
+	if changed != 0 {
+		changed |= hook.bit
+	}
+	return Result{changed: changed}
+}
+
+// firstHookBit is the lowest bit of Result.changed that names a hook.
+const firstHookBit = QueryChanged << 1
+
 // Changed returns the components whose bytes changed.
-func (r Result) Changed() Changes { return r.changed }
+func (r Result) Changed() Changes { return r.changed & (firstHookBit - 1) }
 
 // Splice describes the path rewrite as a prefix replacement: the first cut
 // bytes of the old escaped path became the first put bytes of the new one, so

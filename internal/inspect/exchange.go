@@ -39,6 +39,9 @@ type Leg[URL, Result any] struct {
 	Result  Result
 }
 
+// A Cookie has what a client tells cookies apart by. An attribute that is missing is empty.
+type Cookie struct{ Name, Path, Domain string }
+
 // An Outcome says how the result of mapping a URL, or a cookie's Path, came about. A mapped value can be unchanged.
 type Outcome int8
 

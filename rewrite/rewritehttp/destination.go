@@ -31,7 +31,7 @@ func withMappedDestination(r *http.Request) (*http.Request, error) {
 	for i, value := range r.Header[destination] {
 		to, isMapped := mapForward(inverse, rec, value)
 		// nginx reads //host/a as a path, and some servers take "#" for a part of one.
-		isDisputed := strings.HasPrefix(value, "//") || escape.CountDots(httpcopy.PathOf(value), "/", value).HasParent()
+		isDisputed := strings.HasPrefix(value, "//") || escape.CountDots(pathOf(value), "/", value).HasParent()
 		switch {
 		case isMapped && mayMap && !isDisputed:
 			mapped.Header[destination][i] = to

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/readdress/readdress/internal/inspect"
 	"github.com/readdress/readdress/internal/inspect/inrewrite"
 	"github.com/readdress/readdress/internal/serve/forward"
 	"github.com/readdress/readdress/internal/serve/httpcopy"
@@ -171,17 +172,6 @@ var defaultHeaders = headerList{
 	{name: "Turbolinks-Location", kind: rewrite.MapLocation, isPassive: true},
 }
 
-// pageRelation returns a relation in text by which a client turns a page, or "". text may be a whole value of Link.
-func pageRelation(text string) string {
-	for word := range strings.FieldsFuncSeq(text, func(c rune) bool { return c <= '"' || c == '=' || c == ',' || c == ';' }) {
-		isWord := func(relation string) bool { return len(word) == len(relation) && strings.EqualFold(word, relation) }
-		if slices.ContainsFunc([]string{"next", "prev", "previous", "first", "last"}, isWord) {
-			return word
-		}
-	}
-	return ""
-}
-
 // mappedHeaders returns the default headers and those in more, each once. A pointer leaves room in the
 // allocation of a Handler.
 func mappedHeaders(more []string) *headerList {
@@ -200,9 +190,22 @@ func mappedHeaders(more []string) *headerList {
 // anyIn reports whether header has a value that may have to be mapped at the place of rec. If that is nil, no mark counts.
 func (l headerList) anyIn(header http.Header, rec *httpcopy.Record) bool {
 	for _, h := range l {
+		if len(header[h.name]) > 0 {
+			return l.anyIsDue(header, markReader{latest: rec.Marks()}, rec.Goal())
+		}
+	}
+	return false
+}
+
+func (l headerList) anyIsDue(header http.Header, marks markReader, goal httpcopy.Level) bool {
+	for _, h := range l {
 		for _, value := range header[h.name] {
+			mark := httpcopy.Unmarked // each URL of a Link has its own
+			if h.name != "Link" {
+				mark = marks.of(h.name, value)
+			}
 			mayBeDue := !h.isPassive || h.name != "Link" || strings.Contains(value, "//") || pageRelation(value) != ""
-			if mayBeDue && !rec.HasMapped(h.name, value) {
+			if mayBeDue && max(mark.Path, mark.Origin) > goal {
 				return true
 			}
 		}
@@ -219,16 +222,22 @@ func (l headerList) apply(header, keep http.Header, at place, inverse func() rew
 	if len(header["Set-Cookie"]) > 1 || len(header["Link"]) > 0 {
 		m.inverse = inrewrite.ForManyValues(m.inverse)
 	}
+	if m.hasLaterPlace() {
+		m.results = make([]httpcopy.Marked, 0, len(header["Set-Cookie"])+1)
+	}
 	for _, h := range l {
 		h.apply(header, keep[h.name], &m)
 	}
-	m.storeMarks()
+	if len(m.results) > 0 {
+		m.record.AddMarks(m.results, m.inverse.Prefix())
+	}
 }
 
 func (h mappedHeader) apply(header http.Header, keep []string, m *mapper) {
 	values := header[h.name]
+	mayCollide := h.kind == rewrite.MapCookiePath && len(values) > 1 && hasSeveralPaths(values)
 	refused := false
-	earlierPaths := map[httpcopy.Cookie]string{}
+	earlierPaths := map[inspect.Cookie]string{}
 	for i, value := range values {
 		to := value
 		switch {
@@ -236,13 +245,13 @@ func (h mappedHeader) apply(header http.Header, keep []string, m *mapper) {
 		case h.kind == rewrite.MapCookiePath:
 			var isOfBackend bool
 			to, isOfBackend = m.mapCookie(value)
-			if isOfBackend && len(values) > 1 && deletesAnother(value, to, earlierPaths) {
+			if isOfBackend && mayCollide && deletesAnother(value, to, earlierPaths) {
 				to = ""
 			}
 		case h.name == "Refresh", h.name == "Link", h.isPassive:
-			to, m.results = m.mapEach(h, value)
+			to, *m = m.mapEach(h, value)
 		default:
-			to = m.mapURL(h.name, value)
+			to = m.mapURL(h.name, value, m.marks.of(h.name, value))
 		}
 		if to != value {
 			values[i], refused = to, refused || to == ""

@@ -1,22 +1,69 @@
 package rewritehttp
 
-// Cookies that are two for a backend, but one for the client.
+// Mapping one cookie at one place. mapper.go explains places, marks and goals.
 
 import (
 	"net/http"
+	"slices"
 	"strings"
 	"time"
 
+	"github.com/readdress/readdress/internal/inspect"
+	"github.com/readdress/readdress/internal/inspect/inrewrite"
 	"github.com/readdress/readdress/internal/serve/httpcopy"
+	"github.com/readdress/readdress/rewrite"
 )
+
+// mapCookie returns the client's form of a value of Set-Cookie, or "" if that has to be removed. It also reports
+// whether that comes from a backend's own header.
+func (m *mapper) mapCookie(value string) (_ string, isOfBackend bool) {
+	const header = "Set-Cookie"
+	mark, v := m.marks.of(header, value), m.inverse
+	keepsPath := m.omitsCookiePaths || hasPublicPath(value, httpcopy.Kinds(m.exchange.Public), m.record)
+	if keepsPath {
+		mark.Path = httpcopy.Finished
+	}
+	if m.omitsCookieDomains {
+		mark.Origin = httpcopy.Finished
+	}
+	if mark.Path <= m.goal {
+		v = v.Without(rewrite.MapCookiePath)
+	}
+	if mark.Origin <= m.goal {
+		v = v.Without(rewrite.MapCookieDomain)
+	}
+
+	to, outcome := inrewrite.MapCookie(v, value)
+	if second, ok := m.secondInverse(mark, outcome); ok {
+		to, outcome = inrewrite.MapCookie(second.Without(rewrite.MapCookieDomain), to)
+	}
+	isOfBackend = mark.IsOfBackend || m.exchange.HidesUpstream
+	mapped := httpcopy.Mark{
+		Path:        m.levelAfter(mark.Path, outcome, keepsPath),
+		Origin:      min(mark.Origin, m.goal),
+		IsOfBackend: isOfBackend,
+	}
+	m.note(header, value, to, mapped, outcome)
+	return to, isOfBackend
+}
+
+// hasSeveralPaths reports whether some cookies differ in their Path, without which deletesAnother finds nothing.
+func hasSeveralPaths(cookies []string) bool {
+	first := inrewrite.CookieOf(cookies[0]).Path
+	_, usual, _ := strings.Cut(cookies[0], ";")
+	return slices.ContainsFunc(cookies[1:], func(cookie string) bool {
+		_, attributes, _ := strings.Cut(cookie, ";") // which are often the same, and then need not be read
+		return attributes != usual && inrewrite.CookieOf(cookie).Path != first
+	})
+}
 
 // deletesAnother reports whether a cookie, once mapped, would delete an earlier one of the same response that the backend
 // has given another Path. Behind the target http://web/flow, "id=1; Path=/flow" and "id=; Max-Age=0; Path=/" both get Path=/.
 // earlierPaths has the backend's Path for each cookie that has been kept, and gets that of this one.
 //
 // Only a backend's own header can be read like that. A middleware in front writes other Paths for the very same cookie.
-func deletesAnother(value, mapped string, earlierPaths map[httpcopy.Cookie]string) bool {
-	cookie, path := httpcopy.CookieOf(mapped), httpcopy.CookieOf(value).Path
+func deletesAnother(value, mapped string, earlierPaths map[inspect.Cookie]string) bool {
+	cookie, path := inrewrite.CookieOf(mapped), inrewrite.CookieOf(value).Path
 	if earlier := earlierPaths[cookie]; earlier != "" && path != "" && earlier != path && isDeletion(value) {
 		return true
 	}

@@ -86,5 +86,18 @@ func TestManyValuesShareOneReplayOfTheRules(t *testing.T) {
 		r := httptest.NewRequest("GET", "/shop/items/7", nil)
 		return testing.AllocsPerRun(10, func() { h.ServeHTTP(httptest.NewRecorder(), r) })
 	}
-	assert.Equal(t, 2.0, math.Round((count(400)-count(200))/200), "a replay alone takes more allocations")
+	assert.Equal(t, 1.0, math.Round((count(400)-count(200))/200), "each cookie takes one for its new text")
+}
+
+func TestAllocationsOfAMountWithARedirectAndACookie(t *testing.T) {
+	location, cookie := []string{"/login"}, []string{"id=1; Path=/"}
+	h := rewritehttp.Mount("/shop", http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		w.Header()["Location"], w.Header()["Set-Cookie"] = location, cookie
+	}))
+	w, r := httptest.NewRecorder(), httptest.NewRequest("GET", "/shop/cart", nil)
+	assert.Equal(t, 5.0, testing.AllocsPerRun(100, func() {
+		clear(w.Header())
+		h.ServeHTTP(w, r)
+	}))
+	assert.Equal(t, "/shop/login", w.Header().Get("Location"))
 }

@@ -69,3 +69,20 @@ func hasSegments(path, prefix string) bool {
 	name, _ := url.PathUnescape(prefix)
 	return prefix != "" && (strings.Contains(path+"/", prefix+"/") || strings.Contains(decoded+"/", name+"/"))
 }
+
+// pathOf returns the path of a URL, as it is written.
+func pathOf(url string) string {
+	url = withoutTail(url)
+	if before, rest, ok := strings.Cut(url, "//"); ok && !strings.Contains(before, "/") {
+		host, _, _ := strings.Cut(rest, "/")
+		return rest[len(host):]
+	}
+	return url
+}
+
+// withoutTail returns a URL without its query and fragment.
+func withoutTail(url string) string {
+	url, _, _ = strings.Cut(url, "#")
+	url, _, _ = strings.Cut(url, "?")
+	return url
+}

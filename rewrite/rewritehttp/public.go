@@ -98,6 +98,8 @@ type publicExchange struct {
 // finish marks the values that the handler has written. Each outer writer has its own list of headers,
 // so any value that may have a path counts.
 func (x *publicExchange) finish(w *ResponseWriter) {
+	marks := markReader{latest: x.record.Marks()}
+	var results []httpcopy.Marked
 	for name, values := range w.Header() {
 		isKnown := slices.ContainsFunc(defaultHeaders, func(h mappedHeader) bool { return h.name == name })
 		for _, value := range values {
@@ -106,23 +108,23 @@ func (x *publicExchange) finish(w *ResponseWriter) {
 				isPublic = hasPublicPath(value, x.kinds, x.record)
 			}
 			if isPublic && !slices.Contains(x.outer[name], value) {
-				inrewrite.EditURLs(name, value, func(part, relations string) string { return x.markAsFinished(name+pageRelation(relations), part) })
+				inrewrite.EditURLs(name, value, func(part, relations string) string {
+					result := httpcopy.Marked{Header: name + pageRelation(relations), From: part, To: part}
+					result.Mark = marks.of(result.Header, part)
+					result.Path = httpcopy.Finished
+					results = append(results, result)
+					return part
+				})
 			}
 		}
+	}
+	if len(results) > 0 {
+		x.record.AddMarks(results, "")
 	}
 }
 
 // hasPublicPath reports whether a cookie from a handler behind rec has the client's Path already. An application that
 // writes its prefix into redirects may write it there too, as Gitea does, or may leave the Path at /, as Flask does.
 func hasPublicPath(cookie string, kinds httpcopy.Kinds, rec *httpcopy.Record) bool {
-	return kinds.Has(rewrite.MapCookiePath) || kinds.Has(rewrite.MapLocation) && pathLiesBelow(httpcopy.CookieOf(cookie).Path, prefixOf(rec))
-}
-
-// markAsFinished marks the path of a URL or a cookie, and returns that value.
-func (x *publicExchange) markAsFinished(header, value string) string {
-	key := httpcopy.KeyOf(header, value)
-	mark := x.record.MarkOf(key)
-	mark.Path = httpcopy.Finished
-	x.record.SetMark(key, mark)
-	return value
+	return kinds.Has(rewrite.MapCookiePath) || kinds.Has(rewrite.MapLocation) && pathLiesBelow(inrewrite.CookieOf(cookie).Path, prefixOf(rec))
 }

@@ -25,6 +25,7 @@ var inspector = inspect.Find[interface {
 	ForPrefix(rewrite.Inverse, string) rewrite.Inverse
 	MapURL(rewrite.Inverse, string) (string, inspect.Outcome)
 	MapCookie(rewrite.Inverse, string) (string, inspect.Outcome)
+	CookieOf(string) inspect.Cookie
 	ForManyValues(rewrite.Inverse) rewrite.Inverse
 	ShowsUpstream(rewrite.Inverse, string) bool
 	Omits(rewrite.Inverse, rewrite.MappingKind) bool
@@ -113,7 +114,11 @@ func MapCookie(v rewrite.Inverse, value string) (string, inspect.Outcome) {
 	return inspector.MapCookie(v, value)
 }
 
-// ForManyValues returns a variant of v that saves work if it maps several values. It may allocate.
+// CookieOf reads a value of Set-Cookie as Inverse.SetCookie does. Unlike http.ParseSetCookie, it accepts any value.
+func CookieOf(value string) inspect.Cookie { return inspector.CookieOf(value) }
+
+// ForManyValues returns a variant of v that saves work if it maps several values. It may allocate, and is
+// not safe for concurrent use.
 func ForManyValues(v rewrite.Inverse) rewrite.Inverse { return inspector.ForManyValues(v) }
 
 // ShowsUpstream reports whether a URL has an address of the upstream of v that is not meant for clients.

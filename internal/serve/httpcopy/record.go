@@ -40,8 +40,8 @@ type Record struct {
 
 	// Only these change once the copy has been made. They are atomic, because a handler behind
 	// http.TimeoutHandler may still be mapping its header while an outer one reads them.
-	hasSecureBackend atomic.Bool               // see SetSecureBackend
-	marks            atomic.Pointer[markTable] // only in the first Record; see marks.go
+	hasSecureBackend atomic.Bool              // see SetSecureBackend
+	marks            atomic.Pointer[MarkList] // only in the first Record; see marks.go
 
 	mount   *Mount      // the latest one that the request went through, or nil
 	Before  rewrite.URL // the input of this rewrite

@@ -1,0 +1,145 @@
+package rewrite
+
+// Finding out what the rules have done to a path, for the history that inverse_history.go describes.
+//
+// Apply does not keep that list, since few responses need it. retrace runs the hooks of the Result again, with
+// the interpreter of Explain. Nothing is mapped unless that ends in the upstream's path.
+
+import (
+	"slices"
+	"strings"
+)
+
+// retrace returns the history of one or more legs, or nil if they do not lead to sentPath.
+func retrace(legs []leg, sentPath string) *history {
+	h := &history{client: legs[0].Before}
+	u := h.client
+	for i, l := range legs {
+		hooks, ok := l.Result.hooks()
+		if !ok || len(hooks) > 0 && !h.addBase(u.Path, l.Before.Path) {
+			return nil
+		}
+		if len(hooks) > 0 {
+			u = l.Before
+		}
+		for _, hook := range hooks {
+			h.catchUp(hook, l.Result, i == 0, &u)
+			if !h.replay(hook, &u) {
+				return nil
+			}
+		}
+	}
+	h.sentHost = u.Host
+	if !h.addBase(u.Path, sentPath) {
+		return nil
+	}
+	return h
+}
+
+// addBase records what was put in front of before to give after, and reports false if there is more to it.
+func (h *history) addBase(before, after string) bool {
+	_, base, ok := splicedPrefixes(before, after, 0)
+	if base != "" {
+		h.changes = append(h.changes, pathChange{inserted: base, before: before, after: after})
+		h.stages = append(h.stages, stage{base: base})
+	}
+	return ok
+}
+
+// catchUp runs the earlier hooks of the same program that have left the path alone, since a RewriteURL may match the host or
+// query that they have set. In a later leg, those are the hooks that its Result names, and the others have run before its
+// input. The first leg has the client's own URL, so it runs all of them.
+func (h *history) catchUp(hook *hookProgram, ofLeg Result, isFirstLeg bool, u *URL) {
+	for _, name := range Hooks() {
+		earlier := stage{hook: &hook.program.hooks[name.index()]}
+		if earlier.hook == hook {
+			return
+		}
+		isOfLeg := isFirstLeg || ofLeg.changed&earlier.hook.bit != 0
+		if !isOfLeg || earlier.hook.touches == 0 || slices.Contains(h.stages, earlier) {
+			continue
+		}
+		after := *u
+		result, err := hook.program.Apply(name, &after, nil)
+		if err == nil && result.hook == nil {
+			*u, h.stages = after, append(h.stages, earlier)
+		}
+	}
+}
+
+// replay runs a hook on u, and records its changes to the path. It reports false if the hook refuses u.
+func (h *history) replay(hook *hookProgram, u *URL) bool {
+	type match struct {
+		step          *step
+		before, after draft
+	}
+	var matches []match
+	e := newExplainer(hook, *u)
+	e.brief = true
+	for i, hasEnded := e.next(0, false), false; i < len(hook.steps) && isRooted(e.url.Path); i = e.next(i+1, hasEnded) {
+		s, before := &hook.steps[i], e.draft()
+		matched, err := e.step(s)
+		if err != nil {
+			return false
+		}
+		if matched && s.touches()&PathChanged != 0 {
+			matches, e.spelled = append(matches, match{s, before, e.draft()}), e.spelled.Plus(s.spelled())
+		}
+		hasEnded = matched && s.last
+	}
+	if len(matches) == 0 || e.checkResult() != nil {
+		return false
+	}
+	// The end of a hook reduces a leading "//" to one slash, which counts as part of its last change. LowerPath
+	// is replayed, but not undone.
+	matches = slices.DeleteFunc(matches, func(m match) bool { return m.step.op == OpLowerPath })
+	for i, m := range matches {
+		if i == len(matches)-1 && !doubleSlash(e.url.Path) && doubleSlash(m.after.path) {
+			m.after.path = "/" + strings.TrimLeft(m.after.path, `/\`)
+		}
+		h.changes = append(h.changes, m.step.change(hook, m.before, m.after))
+	}
+	*u, h.stages = e.url, append(h.stages, stage{hook: hook})
+	return true
+}
+
+// change describes what s has done to one URL.
+func (s *step) change(hook *hookProgram, before, after draft) pathChange {
+	c := pathChange{before: before.path, after: after.path}
+	switch sub := s.sub; {
+	case s.op == OpSetPath, sub != nil && sub.to == nil: // see reversePattern
+		c.isOpaque = true
+	case sub != nil && sub.url != nil:
+		c.url, c.passesOthers = &urlChange{sub: sub, hook: hook, before: before, after: after}, true
+	case sub != nil:
+		c.from, c.to, c.passesOthers, c.movesPrefix = sub.back, sub.to, sub.template.ofURL, sub.regex != nil
+		if c.movesPrefix {
+			literal := c.from.parts[0].Text
+			c.capturedPrefix = literal[max(len(literal)-int(sub.template.capturedLen), 0):]
+		}
+	default:
+		cut := s.cutFrom(c.before, c.after)
+		for cut < len(c.before) && c.before[cut] == '/' && !strings.HasSuffix(c.after, c.before[cut:]) { // a reduced "//"
+			cut++
+		}
+		removed, inserted, isBySegments := splicedPrefixes(c.before, c.after, cut)
+		c.removed, c.inserted, c.isOpaque = removed, inserted, !isBySegments
+	}
+	return c
+}
+
+// cutFrom returns how many bytes a prefix action has removed from before, to give after.
+func (s *step) cutFrom(before, after string) int {
+	for arg := range s.match {
+		if n, ok := s.cutPrefix(before, arg); ok {
+			return n
+		}
+	}
+	switch {
+	case s.op == OpAddPathPrefix:
+		return 0
+	case !strings.HasSuffix(before, after): // nothing is left, so the slash is new
+		return len(before)
+	}
+	return len(before) - len(after)
+}

@@ -1,0 +1,113 @@
+package rewritehttp
+
+// Finding the marks that earlier places have left. mapper.go explains those words.
+//
+// A place usually finds the same values in the same order as the one before it, and so reads that one's list from its start.
+// If a middleware has changed a value in between, such as /shop/login or the cookie id, there are three tries:
+//
+//	by its          finds it even after
+//	identity        a change of the query or the fragment, or of the cookie's value, as by signing it
+//	path alone      a change of the scheme or the host, as from http to https
+//	segments        a change to /shop/signin, or a new name for the cookie
+//
+// The last two know only the level of the path.
+
+import (
+	"strings"
+
+	"github.com/readdress/readdress/internal/inspect/inrewrite"
+	"github.com/readdress/readdress/internal/serve/httpcopy"
+)
+
+type markKey struct {
+	by                  string // one of the three tries
+	header, cookie, url string
+}
+
+// A markReader finds the marks in a list and its earlier ones. Its zero value has none.
+type markReader struct {
+	latest *httpcopy.MarkList
+	next   int // the result that is expected
+
+	marks   map[markKey]httpcopy.Mark // of all lists; nil until a value was not the expected one
+	longest int                       // of the segments in those keys
+}
+
+// of returns the mark of a cookie, or of a URL in another header.
+func (r *markReader) of(header, value string) httpcopy.Mark {
+	if r.latest == nil {
+		return httpcopy.Unmarked
+	}
+	if rest := r.latest.Results[r.next:]; len(rest) > 0 && rest[0].Header == header && rest[0].To == value {
+		r.next++
+		return rest[0].Mark
+	}
+	if r.marks == nil {
+		r.marks = map[markKey]httpcopy.Mark{}
+		r.index(r.latest)
+	}
+	return r.search(header, value)
+}
+
+// identify returns the key for the first try, and the value's path.
+func identify(header, value string) (_ markKey, path string) {
+	if header != "Set-Cookie" {
+		return markKey{"identity", header, "", withoutTail(value)}, pathOf(value)
+	}
+	c := inrewrite.CookieOf(value)
+	return markKey{"identity", header, c.Name, c.Path}, c.Path
+}
+
+// index adds the marks of a list after those of its earlier ones, which they replace.
+func (r *markReader) index(list *httpcopy.MarkList) {
+	if list.Earlier != nil {
+		r.index(list.Earlier)
+	}
+	for _, result := range list.Results {
+		key, path := identify(result.Header, result.To)
+		_, original := identify(result.Header, result.From)
+		if _, isKnown := r.marks[key]; !isKnown || result.Mark != httpcopy.Unmarked { // of two equal links, the mapped one decides
+			r.marks[key] = result.Mark
+		}
+		if path == original { // a value of the middleware's own may have that path too
+			continue
+		}
+		ofPath := httpcopy.Mark{Path: result.Path, Origin: httpcopy.Unmapped}
+		if result.Header != "Set-Cookie" {
+			r.marks[markKey{"path alone", result.Header, "", path}] = ofPath
+		}
+		if segments := givenSegments(original, path, list.Prefix); result.IsDerived {
+			r.marks[markKey{"segments", result.Header, "", segments}], r.longest = ofPath, max(r.longest, len(segments))
+		}
+	}
+}
+
+func (r *markReader) search(header, value string) httpcopy.Mark {
+	key, path := identify(header, value)
+	mark, ok := r.marks[key]
+	if !ok {
+		mark, ok = r.marks[markKey{"path alone", header, "", path}]
+	}
+	for end := min(len(path), r.longest); !ok && end > 0; end-- {
+		if end == len(path) || path[end] == '/' {
+			mark, ok = r.marks[markKey{"segments", header, "", path[:end]}]
+		}
+	}
+	if !ok {
+		return httpcopy.Unmarked
+	}
+	return mark
+}
+
+// givenSegments returns the fewest whole segments at the start of mapped that include the prefix, and with which original
+// does not begin. That is /docs if /a has become /docs/a, but /docs/docs if /docs/a has become /docs/docs/a.
+func givenSegments(original, mapped, prefix string) string {
+	end, folder := 0, original+"/"
+	for end < min(len(mapped), len(folder)) && mapped[end] == folder[end] {
+		end++
+	}
+	if strings.HasPrefix(mapped, prefix) {
+		end = max(end, len(prefix))
+	}
+	return mapped[:end+strings.IndexByte(mapped[end:]+"/", '/')]
+}
