@@ -3,6 +3,7 @@
 package observehttp_test
 
 import (
+	"context"
 	"io"
 	"log/slog"
 	"net/http"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
+	"github.com/readdress/readdress/internal/test/testsize"
 	"github.com/readdress/readdress/observehttp"
 	"github.com/readdress/readdress/rewrite/rewritehttp"
 )
@@ -66,3 +68,24 @@ func BenchmarkHandler(b *testing.B) {
 		run("logged", observehttp.Handler(s.next, toJSON))
 	}
 }
+
+func TestAllocationsOfALine(t *testing.T) {
+	if testsize.Race() {
+		t.Skip("the race detector makes sync.Pool drop what it is given")
+	}
+	count := func(done func(*http.Request, observehttp.Record), target string) float64 {
+		h, w, r := observehttp.Handler(nothing, done), discardingWriter{}, get(target)
+		return testing.AllocsPerRun(100, func() { h.ServeHTTP(w, r) })
+	}
+	for _, target := range []string{"/blobs/sha256-abc", "/blobs/sha256%3Aabc", "/wiki/%E6%9D%B1%E4%BA%AC"} {
+		assert.Equal(t, 1.0, count(observehttp.Log(slog.New(new(discardingHandler))), target)-count(ignore, target), "for slog's Record, with %s", target)
+	}
+}
+
+// A discardingHandler is enabled for Info, unlike slog.DiscardHandler.
+type discardingHandler struct{ slog.Handler }
+
+func (discardingHandler) Enabled(_ context.Context, level slog.Level) bool {
+	return level >= slog.LevelInfo
+}
+func (discardingHandler) Handle(context.Context, slog.Record) error { return nil }

@@ -27,30 +27,36 @@ import (
 // If the logger is enabled for Debug, a line also has the backend's path, and the [Record.Rules] without their
 // arguments. That path can have a value which a rule has taken from the query.
 func Log(logger *slog.Logger) func(*http.Request, Record) {
-	return func(r *http.Request, rec Record) {
-		logger, level := cmp.Or(logger, slog.Default()), slog.LevelInfo
-		if rec.Status >= http.StatusInternalServerError || errors.Is(rec.Err, http.ErrAbortHandler) {
-			level = slog.LevelWarn
-		}
-		if !logger.Enabled(r.Context(), level) {
-			return
-		}
-		line := appendRequest(make([]slog.Attr, 0, 24), r, &rec)
-		if rec.Err != nil {
-			line = append(line, unquoted("error", rec.Err.Error()))
-		}
-		if logger.Enabled(r.Context(), slog.LevelDebug) {
-			line = appendDetails(line, &rec)
-		}
-		line = slices.DeleteFunc(line, func(a slog.Attr) bool { return a.Key == "" })
-		logger.LogAttrs(r.Context(), level, "request", line...)
+	return func(r *http.Request, rec Record) { logRequest(logger, r, &rec) }
+}
+
+// logRequest is no closure, because the copy of one that is inlined into another package keeps its buffer on the heap.
+func logRequest(logger *slog.Logger, r *http.Request, rec *Record) {
+	logger, level := cmp.Or(logger, slog.Default()), slog.LevelInfo
+	if rec.Status >= http.StatusInternalServerError || errors.Is(rec.Err, http.ErrAbortHandler) {
+		level = slog.LevelWarn
 	}
+	if !logger.Enabled(r.Context(), level) {
+		return
+	}
+	var buffer [24]slog.Attr
+	line := appendRequest(buffer[:0], r, rec)
+	if rec.Err != nil {
+		line = append(line, unquoted("error", rec.Err.Error()))
+	}
+	if logger.Enabled(r.Context(), slog.LevelDebug) {
+		line = appendDetails(line, rec)
+	}
+	line = slices.DeleteFunc(line, func(a slog.Attr) bool { return a.Key == "" })
+	entry := slog.NewRecord(rec.Start.Add(rec.Duration), level, "request", 0) // a Logger would walk the stack for a source that tells nothing
+	entry.AddAttrs(line...)
+	_ = logger.Handler().Handle(r.Context(), entry) // as a Logger does
 }
 
 func appendRequest(line []slog.Attr, r *http.Request, rec *Record) []slog.Attr {
 	client, _, _ := net.SplitHostPort(r.RemoteAddr) // a middleware may have left out the port
 	line = append(line, text("client", cmp.Or(client, r.RemoteAddr)), text("forwarded_for", rec.forwardedFor),
-		text("method", r.Method), text("host", r.Host), path("path", rec.URL), slog.Int("status", rec.Status), slog.Int64("bytes_in", rec.BytesIn), slog.Int64("bytes_out", rec.BytesOut),
+		text("method", r.Method), text("host", r.Host), path("path", rec.URL, r.RequestURI), slog.Int("status", rec.Status), slog.Int64("bytes_in", rec.BytesIn), slog.Int64("bytes_out", rec.BytesOut),
 		slog.Float64("seconds", rec.Duration.Seconds()), text("route", rec.Pattern))
 	if rec.Redirect >= 0 {
 		line = append(line, slog.Int("redirect", rec.Redirect))
@@ -73,7 +79,7 @@ func appendRequest(line []slog.Attr, r *http.Request, rec *Record) []slog.Attr {
 
 func appendDetails(line []slog.Attr, rec *Record) []slog.Attr {
 	if len(rec.Attempts) > 0 {
-		line = append(line, path("upstream_path", rec.Attempts[len(rec.Attempts)-1].URL))
+		line = append(line, path("upstream_path", rec.Attempts[len(rec.Attempts)-1].URL, ""))
 	}
 	var rules []string
 	for _, step := range rec.Rules() {
@@ -87,9 +93,10 @@ func appendDetails(line []slog.Attr, rec *Record) []slog.Attr {
 // sessionID matches the parameter in which Java's servers put a session, and captures its name.
 var sessionID = regexp.MustCompile(`(?i)((?:;|%3B)jsessionid(?:=|%3D))[^/;]*`)
 
-func path(key string, u *url.URL) slog.Attr {
-	escaped := httpcopy.EscapedPath(u, "")
-	if strings.Contains(escaped, ";") || strings.Contains(escaped, "%3") {
+// path takes the request line of u too, if there is one, which saves escaping the path again.
+func path(key string, u *url.URL, target string) slog.Attr {
+	escaped := httpcopy.EscapedPath(u, target)
+	if strings.Contains(escaped, ";") || strings.Contains(u.Path, ";") { // of which the second finds an escaped one
 		escaped = sessionID.ReplaceAllString(escaped[:min(len(escaped), logtext.MaxLength)], "$1")
 	}
 	return text(key, escaped)
