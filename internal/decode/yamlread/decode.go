@@ -255,6 +255,8 @@ func (w *writer) scalar(text string, t reflect.Type) *Error {
 		w.out = append(w.out, text...)
 	case !utf8.ValidString(text):
 		return &Error{Err: jsonread.ErrUTF8}
+	case !strings.ContainsFunc(text, func(c rune) bool { return c < ' ' || c == '"' || c == '\\' }): // an encoder would take longer
+		w.out = append(append(append(w.out, '"'), text...), '"')
 	default:
 		quoted, _ := json.Marshal(text) // encoding a string cannot fail
 		w.out = append(w.out, quoted...)
