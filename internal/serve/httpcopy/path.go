@@ -45,6 +45,9 @@ func commonClasses(s string) uint8 {
 	classes := ^uint8(0)
 	for ; len(s) >= 4; s = s[4:] {
 		classes &= byteClass[s[0]] & byteClass[s[1]] & byteClass[s[2]] & byteClass[s[3]]
+		if classes == 0 { // as for text that is not ASCII
+			return 0
+		}
 	}
 	for i := range len(s) {
 		classes &= byteClass[s[i]]
