@@ -3,6 +3,7 @@ package proxying
 // What a guard, a pool, an observer and mapping back add to a request, without a network.
 
 import (
+	"context"
 	"fmt"
 	"io"
 	"log/slog"
@@ -38,8 +39,9 @@ type contender struct {
 	handler http.Handler
 }
 
-func (j job) request(user int) *http.Request {
-	r := httptest.NewRequest("GET", j.target, nil)
+// request needs a context that can end, as that of a server can. For any other, httputil may start a goroutine.
+func (j job) request(ctx context.Context, user int) *http.Request {
+	r := httptest.NewRequestWithContext(ctx, "GET", j.target, nil)
 	for _, name := range clients[len(clients)-1].headers {
 		r.Header.Set(name, "text")
 	}
@@ -50,10 +52,10 @@ func (j job) request(user int) *http.Request {
 func benchJobs(b *testing.B, jobs []job) {
 	for _, j := range jobs {
 		for _, c := range j.handlers {
-			measure.Run(b, measure.Name(slices.Concat(j.row, []string{"by", c.name})...), func(testing.TB) measure.Loop {
+			measure.Run(b, measure.Name(slices.Concat(j.row, []string{"by", c.name})...), func(tb testing.TB) measure.Loop {
 				w, requests := discarder{http.Header{}}, make([]*http.Request, 256)
 				for user := range requests {
-					requests[user] = j.request(user)
+					requests[user] = j.request(tb.Context(), user)
 				}
 				return func(n int) {
 					for i := range n {
@@ -76,7 +78,7 @@ func TestTheHandlersOfAJobAnswerAlike(t *testing.T) {
 		var first string
 		for i, c := range j.handlers {
 			w := httptest.NewRecorder()
-			c.handler.ServeHTTP(w, j.request(0))
+			c.handler.ServeHTTP(w, j.request(t.Context(), 0))
 			got := fmt.Sprint(w.Code, w.Body, w.Header()["Location"], w.Header()["Set-Cookie"], w.Header()["Checked"])
 			if i == 0 {
 				first = got
