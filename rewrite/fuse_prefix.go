@@ -28,7 +28,9 @@ func (f *fuser) prefix(s *step, p position) (pc int32, next position) {
 
 	n, beyond, ok := matchConst(text, prefix, s.fold)
 	switch {
-	case !ok, beyond != "" && p.form.rest == noRest:
+	case !ok:
+		return noCode, f.skipRuledOut(other)
+	case beyond != "" && p.form.rest == noRest:
 		return noCode, other
 	case beyond == "": // the constant begins with the whole prefix, so the match is decided here
 		after := pathForm{text[n:], p.form.rest, p.form.isRebuilt}
@@ -51,6 +53,26 @@ func (f *fuser) prefix(s *step, p position) (pc int32, next position) {
 		}
 	}
 	return f.branch(in, p.step, to), p
+}
+
+// skipRuledOut returns the first position from p on at which the path may matter. It passes query actions, and the
+// prefixes that the constant rules out. Each new constant meets all later rules, so remembering those positions would take
+// memory that grows with the square of their number.
+func (f *fuser) skipRuledOut(p position) position {
+	for ; p.step < len(f.steps) && f.textBytes < maxText; f.textBytes++ {
+		s := &f.steps[p.step]
+		if s.listed || s.tabled || !s.isPrefixAction() && s.touches()&^QueryChanged != 0 {
+			break
+		}
+		if !s.isPrefixAction() || p.arg == len(s.match) {
+			p = p.missed()
+		} else if _, _, agrees := matchConst(p.form.text, s.match[p.arg], s.fold); !agrees {
+			p.arg++
+		} else {
+			break
+		}
+	}
+	return p
 }
 
 // prefixBits returns the bits and mask of prefixOperands, or zeros if the prefix

@@ -44,11 +44,8 @@ func (r prefixRank) arg() int         { return int(uint32(r)) }
 
 // findTables returns a table for each series of at least shortest prefix actions, and marks their steps.
 func findTables(steps []step, shortest int) (tables []*prefixTable) {
-	fits := func(s *step) bool {
-		return !s.last && (s.bySegment() || s.op == OpTrimPathText || s.op == OpReplacePathText)
-	}
 	for first, end := 0, 0; first < len(steps); first = end + 1 {
-		for end = first; end < len(steps) && fits(&steps[end]); end++ {
+		for end = first; end < len(steps) && steps[end].isPrefixAction() && !steps[end].last; end++ {
 			steps[end].tabled = false
 		}
 		if end-first >= shortest {

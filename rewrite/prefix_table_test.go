@@ -107,6 +107,14 @@ func TestMemoryOfATable(t *testing.T) {
 	}
 }
 
+func TestMemoryOfPrefixRulesBetweenQueryActions(t *testing.T) {
+	var rules []rewrite.Rule
+	for i, rule := range movedFolders(400) {
+		rules = append(rules, rule, rewrite.Rule{Action: rewrite.DeleteQuery(fmt.Sprint("q", i))})
+	}
+	assert.Less(t, bytesAllocatedBy(func() { rewrite.MustCompile(rules, nil) }), uint64(4_000_000))
+}
+
 func TestRulesThatAllMatchAreRefusedBeforeTheyTakeMuchMemory(t *testing.T) {
 	var rules []rewrite.Rule
 	for range 10_000 {

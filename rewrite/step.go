@@ -49,6 +49,11 @@ func (s *step) segments() int {
 // bySegment reports whether the prefixes of s match only whole segments.
 func (s *step) bySegment() bool { return s.op == OpTrimPathPrefix || s.op == OpReplacePathPrefix }
 
+// isPrefixAction reports whether s trims or replaces a prefix.
+func (s *step) isPrefixAction() bool {
+	return s.bySegment() || s.op == OpTrimPathText || s.op == OpReplacePathText
+}
+
 // cutPrefix reports whether prefix number arg of s matches path, and how many bytes it takes.
 func (s *step) cutPrefix(path string, arg int) (n int, ok bool) {
 	n, ok = escape.CutPrefix(path, s.match[arg], s.fold)
