@@ -21,13 +21,13 @@
 //
 // The servers of a version take turns, beginning with a random one. These words say which of them lose their turns:
 //
-//   - A server is failing from its third 5xx in a row. Such a response is no answer, and every other one is.
+//   - An answer is any response, except a 5xx that is the third or later in a row. Those make a server failing.
 //   - Its debt is the number of requests that it has got since its last answer.
 //   - It is paused if it cannot be reached, or if a client has left after waiting a second for a connection to it.
 //   - It is passed over if it is paused, or owes two more than another that is not failing.
-//   - It then gets a single request after each wait. That is a second, and doubles up to ten while there is no response.
+//   - It then still gets one request after each wait. The wait is a second at first, and doubles up to ten until it responds.
 //
-// A paused server is tried each second if the others of its version are in trouble too. Otherwise it gets a request only if
+// If no server of its version is sound, a paused one is tried each second. Within that second, it gets a request only if
 // no version has anything else. A server that answers at once can get more than its share. The requests that a frozen one
 // does get wait for the transport's ResponseHeaderTimeout, or until their clients leave.
 //

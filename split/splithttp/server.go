@@ -31,7 +31,7 @@ type health struct {
 	debt         int
 	isPaused     bool      // which makes the debt endless
 	owesSince    time.Time // when the debt began
-	pendingFault error     // why a part of it is lost, which is reported when the server loses a turn
+	pendingFault error     // why a request of that debt will never be answered; logged when the server first loses a turn
 	errorsInARow int       // how many of its latest responses were a 5xx
 	responses    uint64    // all that it has ever sent
 	wait         wait
@@ -101,7 +101,7 @@ func (t turn) noteFailure(kind failure, cause error) {
 			t.reportedFault = t.tell(fmt.Errorf("is paused: %w", cause))
 		}
 		t.isPaused, t.wait.began = true, time.Now() // a dial can take longer than the wait
-	case kind == afterResponse, t.hasServedOthers(): // so it no longer owes this turn
+	case kind == afterResponse, t.hasServedOthers(): // it has responded since this turn began, so the failure says nothing about it
 	case kind == badRequest: // it has had no chance to answer
 		t.debt--
 		if t.wait.began.Equal(t.began) { // no later request has begun a wait
@@ -119,7 +119,7 @@ func (s *server) notePassedOver() {
 	}
 }
 
-// tell returns news about the server, which the log gets once the lock is free. The text of what continues a sentence.
+// tell queues a line for the log until the lock is free, and returns it. what follows the server's name, as in "is back".
 func (s *server) tell(what error) error {
 	news := fmt.Errorf("splithttp: %v %w", s, what)
 	s.pool.afterwards = append(s.pool.afterwards, func() { s.logf("%v", news) })

@@ -33,7 +33,7 @@ func (s *server) rank(leastDebt int, tried map[*health]bool) rank {
 		return excluded
 	case s.isPaused && time.Since(s.wait.began) < time.Second:
 		return paused
-	case s.isPaused: // the rest of its wait holds only beside a sound server, or a rolling restart would leave none
+	case s.isPaused: // after a second, only a sound server is better, or a rolling restart would leave none to try
 		return doubtful
 	case s.isFailing(), s.isBehind(leastDebt):
 		return troubled
@@ -43,7 +43,7 @@ func (s *server) rank(leastDebt int, tried map[*health]bool) rank {
 	return sound
 }
 
-// leastDebt returns that of the servers in whose favor others may be passed over, or math.MaxInt if there is none.
+// leastDebt returns the smallest debt of the servers that could take another's turn, or else math.MaxInt, behind which none is.
 func (v *version) leastDebt(tried map[*health]bool) int {
 	least := math.MaxInt
 	for _, s := range v.servers {
@@ -83,8 +83,8 @@ func (v *version) passesOver(s *server) bool {
 	return !s.isOut && s.mayBeBehind() && !s.wait.isOver() && s.isBehind(v.leastDebt(nil))
 }
 
-// chooseForLogin returns the same server for each message on a connection. A debt counts only after a second, since
-// it changes between two messages. Logins try a server in trouble only if other requests do not, as with Kerberos.
+// chooseForLogin returns the same server for each message on a connection, so it ignores a debt until that is a second old.
+// An avoided server gets a login after maxUntried, or it could never come back where all requests are logins, as with Kerberos.
 func (v *version) chooseForLogin(hash uint64, tried map[*health]bool) *server {
 	const maxUntried = 15 * time.Second // longer than any wait
 	leastDebt := v.leastDebt(nil)

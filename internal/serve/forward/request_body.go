@@ -36,7 +36,7 @@ type requestBody struct {
 	source       io.Reader // the body of the given request, after any bytes that are being repeated
 	custody      custody
 	invitation   invitation
-	isRepeatable bool   // kept has all that has been read, no HTTP/1 backend has got the header, and no response has come
+	isRepeatable bool   // rewind may succeed; that ends with a response, with a header that is sent by HTTP/1, or beyond maxReplay
 	kept         []byte // at most maxReplay bytes, and only for HTTP/2
 }
 
@@ -120,7 +120,7 @@ func (b *requestBody) noteAnswer(status int) {
 		b.isRepeatable, b.kept = false, nil
 		b.noteFinalStatus(status)
 	})
-	// The transport is about to read the upload, but the response can overtake that. A wrapper may never read it at all.
+	// The response can overtake the transport's first read, so claim the upload now, unless a wrapper may never read it.
 	if u, isDirect := b.x.given.Body.(*upload); isDirect && u.isHTTP1() && !expects100(b.x.given) {
 		u.claim()
 	}
@@ -147,8 +147,8 @@ func (b *requestBody) Close() error {
 func (b *requestBody) releaseIfDue() {
 	b.x.Lock()
 	s := b.x.state
-	isUrgent := !s.isHTTP1 && (s.response != waiting || s.request == reading)
-	isDue := b.custody == givenBack && (s.response == done || isUrgent)
+	clientNeedsItNow := !s.isHTTP1 && (s.response != waiting || s.request == reading) // isHTTP1 is of the client, and use.isHTTP2 of the backend
+	isDue := b.custody == givenBack && (s.response == done || clientNeedsItNow)
 	if isDue {
 		b.custody = released
 	}

@@ -1,6 +1,7 @@
 package forward
 
-// What an upload has to know for a second attempt, which must never take a part of the body for the whole.
+// A second attempt must never take a part of the body for the whole. Close prepares for one by this proxy, and spent
+// for one by another.
 
 import (
 	"context"
@@ -16,7 +17,7 @@ func (u *upload) Close() error {
 		context.AfterFunc(u.in.Context(), func() { u.source.Close() })
 	}
 	wasUnread := u.shift(from{unread}, betweenAttempts) == unread
-	if wasUnread || u.holds(func() bool { return u.hasOpenAnswer }) {
+	if wasUnread || u.holds(func() bool { return u.hasOpenAnswer }) { // the next attempt gets all of it, or earlyAnswer.Close will end it
 		return nil
 	}
 	u.end(attemptIsOver)
@@ -36,7 +37,7 @@ var spent sync.Map
 
 func (u *upload) noteSpent() {
 	ctx, mayLookEmpty := u.in.Context(), u.length < 0 && u.hasBytes()
-	if mayLookEmpty && isComparable(u.source) && ctx.Value(http.ServerContextKey) != nil && ctx.Done() != nil {
+	if mayLookEmpty && isComparable(u.source) && ctx.Value(http.ServerContextKey) != nil && ctx.Done() != nil { // only a server's request is sure to end, and to free the entry
 		spent.Store(u.source, true)
 		context.AfterFunc(ctx, func() { spent.Delete(u.source) })
 	}
