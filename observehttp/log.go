@@ -11,6 +11,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/readdress/readdress/internal/serve/httpcopy"
 	"github.com/readdress/readdress/internal/text/logtext"
@@ -18,7 +19,7 @@ import (
 
 // Log returns a function for [Handler] that writes one line for each request, with the message "request". The
 // level is Warn for a 5xx and for a response that has broken off while its client was there, and otherwise Info.
-// A nil logger selects [slog.Default] at the time of each request.
+// A nil logger selects [slog.Default] at the time of each request. A line has no source, even with AddSource.
 //
 // A line has no query, no value of a ;jsessionid in a path, and nothing that an error quotes. Its only headers are
 // Host and, if rewritehttp.TrustHTTPS has trusted the request, the last 256 bytes of X-Forwarded-For.
@@ -30,7 +31,7 @@ func Log(logger *slog.Logger) func(*http.Request, Record) {
 	return func(r *http.Request, rec Record) { logRequest(logger, r, &rec) }
 }
 
-// logRequest is no closure, because the copy of one that is inlined into another package keeps its buffer on the heap.
+// logRequest is a function of its own. As a closure that is inlined into the caller's package, it would have its buffer on the heap.
 func logRequest(logger *slog.Logger, r *http.Request, rec *Record) {
 	logger, level := cmp.Or(logger, slog.Default()), slog.LevelInfo
 	if rec.Status >= http.StatusInternalServerError || errors.Is(rec.Err, http.ErrAbortHandler) {
@@ -39,8 +40,7 @@ func logRequest(logger *slog.Logger, r *http.Request, rec *Record) {
 	if !logger.Enabled(r.Context(), level) {
 		return
 	}
-	var buffer [24]slog.Attr
-	line := appendRequest(buffer[:0], r, rec)
+	line := appendRequest(make([]slog.Attr, 0, 24), r, rec)
 	if rec.Err != nil {
 		line = append(line, unquoted("error", rec.Err.Error()))
 	}
@@ -48,7 +48,7 @@ func logRequest(logger *slog.Logger, r *http.Request, rec *Record) {
 		line = appendDetails(line, rec)
 	}
 	line = slices.DeleteFunc(line, func(a slog.Attr) bool { return a.Key == "" })
-	entry := slog.NewRecord(rec.Start.Add(rec.Duration), level, "request", 0) // a Logger would walk the stack for a source that tells nothing
+	entry := slog.NewRecord(time.Now(), level, "request", 0) // a Logger would walk the stack for a source that tells nothing
 	entry.AddAttrs(line...)
 	_ = logger.Handler().Handle(r.Context(), entry) // as a Logger does
 }
