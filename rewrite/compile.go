@@ -27,8 +27,9 @@ import (
 //     matches a host or a query, or if it writes a query and is not wrapped in Last.
 //
 // Eight or more actions in a row that trim or replace a prefix, without Last, form an indexed table, which can have
-// any length. A request is refused with [ErrTooLong] if the paths on which tables try a rule add up to 4 MiB, which takes
-// thousands of rules that match one after the other, or dozens and a path of the greatest length.
+// any length. In a hook that would otherwise exceed the limits below, fewer do too. A request is refused with
+// [ErrTooLong] if the paths that the rules of tables match add up to 64 MiB, as when 32 rules match one after the other
+// on a path of 2 MiB, or 8,000 on one of 8 KB. An [Inverse] does not map a URL that would be refused.
 //
 // In general, a hook can compile to 8,192 instructions, and to 8 MiB of constants, each of which counts
 // again at every later rule that it can reach. It can have 64 groups of query actions between Last rules.

@@ -79,11 +79,11 @@
 //
 // Compile combines the actions of a hook, so that a chain of prefix and query actions copies
 // the path once and scans the query once. A regular expression that only replaces a prefix,
-// such as ^/api(/|$)(.*) with /$2, is compiled as a prefix action. Each other expression or
-// template, and each DefaultQuery or LowerPath, adds a pass over the URL. Prefixes and patterns
-// are tried one after the other, except in [long lists] of Last rules, which are indexed.
+// such as ^/api(/|$)(.*) with /$2, is compiled as a prefix action. Each other expression or template, each
+// DefaultQuery or LowerPath, and each match in a table (see [Compile]) adds a pass over the URL. Prefixes and
+// patterns are tried one after the other, except in tables and in [long lists] of Last rules, which are indexed.
 //
-// Actions such as TrimPathPrefix, SetPath and SetHost do not allocate, because their results
+// Outside a table, actions such as TrimPathPrefix, SetPath and SetHost do not allocate, because their results
 // are substrings of the URL or constants. The others avoid it with a [Scratch]. The build tag
 // purego disables the package's only use of unsafe.
 //

@@ -31,7 +31,8 @@ var (
 	ErrHost = refuse("host is malformed or not allowed")
 	// ErrQuery: the query contains an invalid byte.
 	ErrQuery = refuse("query is malformed")
-	// ErrTooLong: the path or the query is, or would become, longer than allowed.
+	// ErrTooLong: the path or the query is, or would become, longer than allowed. That includes a path which is
+	// too long for the number of rules that match it one after the other; see [Compile].
 	ErrTooLong = refuse("path or query is too long")
 	// ErrBudget: matching a regular expression against this path takes more work than
 	// [RegexpLimits].Budget allows, by itself or together with those that the hook has run before.

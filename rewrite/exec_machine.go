@@ -27,7 +27,7 @@ type machine struct {
 	query     queryState
 	stages    int             // the number of query stages that have run
 	spelled   escape.DotCount // by the patterns, lists and tables that have matched
-	moved     splice          // by which tables have made the base of the request's path
+	moved     splice          // what turns the request's path into base, if tables have made that
 	tableWork int             // see maxTableWork
 }
 

@@ -41,8 +41,8 @@ type Step struct {
 // rejected, the last Step says why. A final Step with Rule -1 appears if the
 // check of the result changed or rejected it.
 //
-// Explain is meant for debugging and tools. It allocates and is much slower
-// than Apply.
+// Explain is meant for debugging and tools. It allocates and is much slower than Apply. Once the paths that
+// prefix actions have matched add up to 64 MiB, the trace ends with a refusal, even if Apply accepts the URL.
 func (p *Program) Explain(h Hook, u URL) ([]Step, Result, error) {
 	return p.explain(h, u, false)
 }
@@ -80,8 +80,8 @@ type explainer struct {
 	budget     automata.Budget
 	overBudget *step // the rule at which the search of a list has been refused, or nil
 
-	spelled   escape.DotCount // by the rules that have matched
-	tableWork int             // counts only the matches, so it passes maxTableWork only if that of Apply has
+	spelled escape.DotCount // by the rules that have matched
+	copied  int             // the bytes of the paths that actions without a pattern have matched
 
 	expanded bool // a template has replaced the path
 	brief    bool // lists and tables are searched by their index, and the trace ends with the hook
@@ -208,8 +208,20 @@ func (e *explainer) checkResult() error {
 	return nil
 }
 
-// step runs one action on e.url and reports whether it matched.
+// step runs one action on e.url and reports whether it matched. Its callers keep each path, whereas fusion makes only one.
 func (e *explainer) step(s *step) (matched bool, err error) {
+	size := len(e.url.Path)
+	matched, err = e.apply(s)
+	if matched && s.sub == nil && s.touches()&PathChanged != 0 {
+		e.copied += size
+	}
+	if e.copied > maxTableWork {
+		return matched, fmt.Errorf("rewrite: the trace ends here, since too many rules match so long a path: %w", ErrTooLong)
+	}
+	return matched, err
+}
+
+func (e *explainer) apply(s *step) (matched bool, err error) {
 	u := &e.url
 	if u.Path == "*" && opInfo[s.action.op].touches&(PathChanged|QueryChanged) != 0 {
 		return false, nil
@@ -256,15 +268,7 @@ func (e *explainer) step(s *step) (matched bool, err error) {
 		u.Path = "/" + strings.Join(segments[s.segments():], "/")
 		return true, nil
 	case OpTrimPathPrefix, OpReplacePathPrefix, OpTrimPathText, OpReplacePathText:
-		size := len(u.Path)
-		matched := e.prefix(s)
-		if matched && s.tabled {
-			e.tableWork += size
-		}
-		if e.tableWork > maxTableWork {
-			return true, ErrTooLong
-		}
-		return matched, nil
+		return e.prefix(s), nil
 	case OpRewritePath, OpReplacePathRegex, OpRewritePathTemplate, OpRewriteURL:
 		return e.substitute(s)
 	case OpLowerPath:

@@ -246,8 +246,8 @@ func (v Inverse) Prefix() string {
 //   - The prefix consists of whole segments. After AddPathPrefix("/site"),
 //     "/site;jsessionid=1" is unchanged, because no URL of a client leads there.
 //   - A relative reference becomes a path if the client would resolve it to another page than the
-//     backend means. After /app has been trimmed to /, "./login" becomes /app/login. One
-//     that climbs above the backend's root is unchanged, as are "#fragment", "" and other schemes.
+//     backend means. After /app has been trimmed to /, "./login" becomes /app/login. It stays if only
+//     the reference as written would arrive. One that climbs above the backend's root is unchanged, as are "#fragment", "" and other schemes.
 //
 // Do not use it with a backend that prepends X-Forwarded-Prefix itself, or
 // the prefix will appear twice.

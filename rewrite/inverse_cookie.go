@@ -254,7 +254,7 @@ func (h *history) undoCookiePath(path string) (string, bool) {
 	return mapped, ok && !strings.ContainsAny(mapped, ";,")
 }
 
-// forCookies returns h without extra slashes after a removed prefix, as in cookiePath. Unless mayPass is set,
+// forCookies returns h without extra slashes after a removed prefix, as in moveCookiePath. Unless mayPass is set,
 // its changes refuse every path that does not fit their templates.
 func (h *history) forCookies(mayPass bool) history {
 	changes := slices.Clone(h.changes)

@@ -12,7 +12,8 @@ package rewrite
 //
 // The Location /v2/login does not fit the template, so it "passes" that change, and becomes /shop/login.
 //
-// This file has the list and the questions about it. inverse_replay.go makes it, and inverse_undo.go maps a path with it.
+// This file has the list and the questions about it. inverse_template.go defines a change and a "page rule",
+// inverse_replay.go makes the list, and inverse_undo.go maps a path with it.
 
 import (
 	"slices"
@@ -64,12 +65,13 @@ func (h *history) prefixes(isForCookies bool) (removed, inserted string) {
 		inserted = c.extend(inserted, isForCookies)
 	}
 	for _, c := range slices.Backward(h.changes) {
-		removed = c.reversed().extend(removed, isForCookies)
+		removed = c.reversed().extend(removed, isForCookies) // what was removed is what the reversed changes insert
 	}
 	return removed, inserted
 }
 
-// extend returns what the changes up to c have inserted, given what those before it have.
+// extend returns the prefix that the changes up to c have inserted, given that of those before it. /v2 and then
+// adding /eu give /eu/v2.
 func (c pathChange) extend(prefix string, isForCookies bool) string {
 	if c.movesPrefix && isForCookies {
 		c.removed, c.inserted = c.from.prefixBefore(c.capturedPrefix), c.to.prefixBefore(c.capturedPrefix)
@@ -85,7 +87,7 @@ func (c pathChange) extend(prefix string, isForCookies bool) string {
 	return c.inserted
 }
 
-// prefixBefore returns the segments of a template such as /v2/api/{rest...} in front of a final text, such as api/.
+// prefixBefore returns the literal segments of a template without a final text, such as /v2 for /v2/api/{rest...} and api/.
 func (p *pathPattern) prefixBefore(text string) string {
 	prefix := strings.TrimSuffix(p.parts[0].Text, text)
 	if !strings.HasSuffix(prefix, "/") && !strings.HasPrefix(text, "/") { // that would cut a segment

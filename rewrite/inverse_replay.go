@@ -12,9 +12,17 @@ import (
 
 // retrace returns the history of one or more legs, or nil if they do not lead to sentPath.
 func retrace(legs []leg, sentPath string) *history {
+	if h := retraceHooks(legs, sentPath, true); h != nil {
+		return h
+	}
+	return retraceHooks(legs, sentPath, false) // a request that has changed its route has skipped the new one's earlier hooks
+}
+
+func retraceHooks(legs []leg, sentPath string, catchesUp bool) *history {
 	h := &history{client: legs[0].Before}
 	u := h.client
 	for i, l := range legs {
+		// A leg without hooks has left the path alone. Between two others, a proxy may have added a base path.
 		hooks, ok := l.Result.hooks()
 		if !ok || len(hooks) > 0 && !h.addBase(u.Path, l.Before.Path) {
 			return nil
@@ -22,8 +30,9 @@ func retrace(legs []leg, sentPath string) *history {
 		if len(hooks) > 0 {
 			u = l.Before
 		}
+		mayHaveRun := func(earlier *hookProgram) bool { return catchesUp && (i == 0 || l.Result.changed&earlier.bit != 0) }
 		for _, hook := range hooks {
-			h.catchUp(hook, l.Result, i == 0, &u)
+			h.catchUp(hook, mayHaveRun, &u)
 			if !h.replay(hook, &u) {
 				return nil
 			}
@@ -46,17 +55,16 @@ func (h *history) addBase(before, after string) bool {
 	return ok
 }
 
-// catchUp runs the earlier hooks of the same program that have left the path alone, since a RewriteURL may match the host or
-// query that they have set. In a later leg, those are the hooks that its Result names, and the others have run before its
-// input. The first leg has the client's own URL, so it runs all of them.
-func (h *history) catchUp(hook *hookProgram, ofLeg Result, isFirstLeg bool, u *URL) {
+// catchUp runs the hooks before hook in its program that have changed only the host or query, which a RewriteURL may match.
+// The first leg begins with the client's own URL, so it tries them all. The input of a later leg already has the
+// effect of earlier legs, so it runs only those whose bit is in its Result; see resultWithoutPath.
+func (h *history) catchUp(hook *hookProgram, mayHaveRun func(*hookProgram) bool, u *URL) {
 	for _, name := range Hooks() {
 		earlier := stage{hook: &hook.program.hooks[name.index()]}
 		if earlier.hook == hook {
 			return
 		}
-		isOfLeg := isFirstLeg || ofLeg.changed&earlier.hook.bit != 0
-		if !isOfLeg || earlier.hook.touches == 0 || slices.Contains(h.stages, earlier) {
+		if !mayHaveRun(earlier.hook) || earlier.hook.touches == 0 || slices.Contains(h.stages, earlier) {
 			continue
 		}
 		after := *u
@@ -107,7 +115,7 @@ func (h *history) replay(hook *hookProgram, u *URL) bool {
 func (s *step) change(hook *hookProgram, before, after draft) pathChange {
 	c := pathChange{before: before.path, after: after.path}
 	switch sub := s.sub; {
-	case s.op == OpSetPath, sub != nil && sub.to == nil: // see reversePattern
+	case s.op == OpSetPath, sub != nil && sub.to == nil: // no pattern leads back; see reversePattern
 		c.isOpaque = true
 	case sub != nil && sub.url != nil:
 		c.url, c.passesOthers = &urlChange{sub: sub, hook: hook, before: before, after: after}, true
@@ -117,7 +125,7 @@ func (s *step) change(hook *hookProgram, before, after draft) pathChange {
 			literal := c.from.parts[0].Text
 			c.capturedPrefix = literal[max(len(literal)-int(sub.template.capturedLen), 0):]
 		}
-	default:
+	default: // a prefix action, AddPathPrefix, StripPathSegments or HostFromPathPrefix
 		cut := s.cutFrom(c.before, c.after)
 		for cut < len(c.before) && c.before[cut] == '/' && !strings.HasSuffix(c.after, c.before[cut:]) { // a reduced "//"
 			cut++

@@ -9,7 +9,7 @@ package rewrite
 //	v.upstream   http     web            /v2
 //
 // The Location http://web/v2/login gets the client's three values, and becomes https://shop.example/shop/login.
-// A URL with a foreign host stays as it is. For a path outside /v2, and after templates, see inverse_history.go.
+// A URL with a foreign host stays as it is. For a path outside /v2, and after templates, see inverse_undo.go.
 //
 // This mapping is worked out from the request, and so is called the derived inverse. v.derived says that it is
 // known. The user's explicit mappings, v.mappings, are tried first.

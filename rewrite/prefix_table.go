@@ -17,15 +17,16 @@ import (
 // BenchmarkTable shows. Below it, fusion is about as fast, and copies a path only once however many rules match.
 const minTable = 8
 
-// maxTableWork bounds the bytes of the paths on which tables try a rule for one request. Each match copies the path, and
-// Explain and an Inverse keep those copies.
-const maxTableWork = 4 << 20
+// maxTableWork bounds the bytes of the paths that tables may copy for one request, as each match does. The explainer
+// has the same bound. It is half of what the templates of a hook can copy by default.
+const maxTableWork = 64 << 20
 
 // A prefixTable has the prefixes of the steps from first up to end, in the order of their texts.
 type prefixTable struct {
 	first, end int
 	folds      bool // some prefix ignores case, so all keys are in lower case
 	keys       []tableKey
+	reach      int // how many bytes of a path decide on a match, even if all of them are escapes
 }
 
 type tableKey struct {
@@ -62,7 +63,7 @@ func newTable(steps []step, first, end int) *prefixTable {
 		steps[i].tabled = true
 		for arg, prefix := range steps[i].match {
 			text := t.keyOf(prefix, nil)
-			byText[text] = append(byText[text], rankOf(i, arg))
+			byText[text], t.reach = append(byText[text], rankOf(i, arg)), max(t.reach, len("%61")*(len(text)+1))
 		}
 	}
 	for i, text := range slices.Sorted(maps.Keys(byText)) {
@@ -96,7 +97,7 @@ func (t *prefixTable) longestPrefix(text string, at int) int {
 
 // next returns the first prefix from the given one on that may match a path. If there is none, its step is t.end.
 func (t *prefixTable) next(path string, from prefixRank, s *Scratch) prefixRank {
-	text, best := t.keyOf(path, s), rankOf(t.end, 0)
+	text, best := t.keyOf(path[:min(len(path), t.reach)], s), rankOf(t.end, 0)
 	after := sort.Search(len(t.keys), func(i int) bool { return t.keys[i].text > text })
 	for at := t.longestPrefix(text, after-1); at >= 0; at = t.keys[at].parent {
 		key := &t.keys[at]
@@ -114,11 +115,11 @@ func (t *prefixTable) next(path string, from prefixRank, s *Scratch) prefixRank 
 func (m *machine) runTable(in *inst) error {
 	t, path := in.table, m.path(in)
 	m.moved = m.moved.then(splice{cut: int32(len(m.base) - len(in.restOf(m.base, m.off))), put: int32(len(in.text))})
-	for at := t.next(path, 0, m.s); at.step() < t.end; {
+	if in.text != "" { // so the path is a copy already
 		m.tableWork += len(path)
-		if m.tableWork > maxTableWork {
-			return ErrTooLong
-		}
+	}
+	for at := t.next(path, 0, m.s); at.step() < t.end && m.tableWork <= maxTableWork; {
+		m.tableWork += len(path)
 		s, from := &m.hook.steps[at.step()], at+1
 		if n, ok := s.cutPrefix(path, at.arg()); ok {
 			text := textBefore(pathForm{text: path[n:]}, s.with())
@@ -129,6 +130,9 @@ func (m *machine) runTable(in *inst) error {
 			}
 		}
 		at = t.next(path, from, m.s)
+	}
+	if m.tableWork > maxTableWork {
+		return ErrTooLong
 	}
 	m.rebase(path)
 	return nil

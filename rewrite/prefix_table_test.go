@@ -132,9 +132,49 @@ func TestRulesThatAllMatchAreRefusedBeforeTheyTakeMuchMemory(t *testing.T) {
 				_, _, err = p.Explain(rewrite.AfterLocation, client)
 				assert.Equal(t, want, err)
 			})
-			assert.Less(t, used, uint64(100<<20), "%v with %d bytes", last, length)
+			assert.Less(t, used, uint64(250<<20), "%v with %d bytes", last, length)
 		}
 	}
+}
+
+func TestExplainAndMappingBackAreBoundedOutsideTablesToo(t *testing.T) {
+	var rules []rewrite.Rule
+	for i := range 1000 {
+		rules = append(rules, rulesOf(rewrite.ReplacePathPrefix("/a", "/b"), rewrite.ReplacePathPrefix("/b", "/a"), rewrite.DeleteQuery(fmt.Sprint("q", i)))...)
+	}
+	p := rewrite.MustCompile(append(rules, rewrite.Rule{Action: rewrite.RewritePathTemplate("/a/{id}", "/p/{id}.html")}), nil)
+	client := rewrite.URL{Path: "/a/" + strings.Repeat("x", 500_000)} // which would take 1 GB each time
+	assert.Less(t, bytesAllocatedBy(func() {
+		u := client
+		result, err := p.Apply(rewrite.AfterLocation, &u, nil)
+		require.NoError(t, err)
+		rewrite.NewInverse(client, u, result).Location("/p/7.html")
+		steps, _, err := p.Explain(rewrite.AfterLocation, client)
+		require.NoError(t, err)
+		assert.ErrorContains(t, steps[len(steps)-1].Err, "the trace ends here")
+	}), uint64(250<<20))
+}
+
+func TestRulesWithOneTargetShareTheirInstructions(t *testing.T) {
+	var rules []rewrite.Rule
+	for i := range 2000 {
+		rules = append(rules, rulesOf(rewrite.ReplacePathPrefix(fmt.Sprint("/old/", i), "/new"), rewrite.DeleteQuery("q"))...)
+	}
+	assert.False(t, strings.Contains(rewrite.MustCompile(rules, nil).String(), "table"))
+}
+
+func TestTablesReadOnlyTheBeginningOfAPath(t *testing.T) {
+	var rules []rewrite.Rule
+	for i, rule := range movedFolders(400) {
+		rules = append(rules, rule)
+		if i%20 == 0 {
+			rules = append(rules, rewrite.Rule{Action: rewrite.DeleteQuery(fmt.Sprint("q", i))})
+		}
+	}
+	p, tail := rewrite.MustCompile(rules, nil), "/%61"+strings.Repeat("x", 800_000)
+	u := rewrite.URL{Path: "/%73%68%6F%70/%63%61%74%65%67%6F%72%79%2D%33%39%39" + tail}
+	assert.Less(t, bytesAllocatedBy(func() { _, _ = p.Apply(rewrite.AfterLocation, &u, nil) }), uint64(900_000))
+	assert.True(t, u.Path == "/catalog/department-399"+tail)
 }
 
 func TestWorkOfATable(t *testing.T) {

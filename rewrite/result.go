@@ -22,8 +22,7 @@ const (
 	QueryChanged
 )
 
-// String returns the names of the components in c, such as "host|path", or
-// "none".
+// String returns the names of the components in c, such as "host|path", or "none".
 func (c Changes) String() string {
 	if c == 0 {
 		return "none"

@@ -15,8 +15,8 @@ import "sync"
 //
 // A nil *Scratch is valid everywhere. Each concatenated path or query then costs one
 // allocation, as does each result of SetHostname, SetPort, ReplaceHostSuffix, a template or a rule in a table; see
-// [Compile]. A table or a long list of prefixes or templates costs one more for a path with an escape such as %c3 or
-// %61.
+// [Compile]. A path with an escape such as %c3 or %61 costs one more in a long list of prefixes or templates. In a table,
+// it costs one more at the start and after each match, as does a path with capitals if a prefix ignores case.
 //
 // Even with a Scratch, a regular expression allocates for a path of over 64 KiB that has an escape
 // such as %61, and ReplacePathRegex for thousands of matches. It may also allocate once in its

@@ -58,12 +58,12 @@ func newMapper(inverse rewrite.Inverse, at place) mapper {
 	switch {
 	case at == inProxy:
 		x.HidesUpstream = true
-	case at == inMapHeader && record != nil && !x.InProcess: // it removes nothing, since it cannot change the status
+	case at == inMapHeader && record != nil && !x.InProcess: // a proxy has called MapHeader, which cannot send a 502, and so hides no upstream
 		at = inProxy
 	}
 	m := mapper{inverse: inverse, exchange: x, record: record, place: at, goal: record.Goal()}
 	m.omitsCookiePaths, m.omitsCookieDomains = inrewrite.Omits(inverse, rewrite.MapCookiePath), inrewrite.Omits(inverse, rewrite.MapCookieDomain)
-	if at != inProxy { // which is the first place, so any marks are from an attempt before a retry
+	if at != inProxy { // a proxy is the first place, so any marks that it finds are from an earlier attempt
 		m.marks.latest = record.Marks()
 	}
 	return m
@@ -79,7 +79,7 @@ func (m *mapper) secondInverse(mark httpcopy.Mark, outcome inspect.Outcome) (rew
 	hop := mount.Hop()
 	switch {
 	// A Forward rule that cannot be undone, such as SetPath, may be for this backend alone, so the prefix is still due.
-	case m.place == inProxy && outcome == inspect.Blocked && m.isBehindMount():
+	case m.place == inProxy && outcome == inspect.Blocked && m.isDirectlyBehindMount():
 		return inverseOfMount(mount, hop), true
 	// The value lies outside the target's base path, such as /v2, so it is from this process, as from an ErrorHandler.
 	case m.place == inMount && hop != nil && hop.HasBase():
@@ -92,19 +92,19 @@ func (m *mapper) secondInverse(mark httpcopy.Mark, outcome inspect.Outcome) (rew
 func (m *mapper) levelAfter(level httpcopy.Level, outcome inspect.Outcome, isKept bool) httpcopy.Level {
 	// In Mount("/shop", proxy), a Mapping to /enter gives the client /enter. With a Middleware between the two, or on
 	// a value that had reached this level before, it is written for the inside of the mount, and gives /shop/enter.
-	isForMount := level > m.goal && m.isBehindMount()
+	isForClient := level > m.goal && m.isDirectlyBehindMount()
 	switch {
-	case outcome == inspect.Explicit && !isKept && !isForMount:
-		return httpcopy.Unmapped
-	case outcome.IsMapped(), m.place == inProxy && m.isBehindMount(): // the mount knows no more than its proxy
+	case outcome == inspect.Explicit && !isKept && !isForClient:
+		return httpcopy.Unmapped // so that the mount maps it
+	case outcome.IsMapped(), m.place == inProxy && m.isDirectlyBehindMount(): // the mount knows no more than its proxy
 		return min(level, m.goal)
 	}
 	return level
 }
 
-// isBehindMount reports whether no Middleware has rewritten the request since its mount. If one has, its rule may be
+// isDirectlyBehindMount reports whether no Middleware has rewritten the request since its mount. If one has, its rule may be
 // for one route alone, so the places outside it get to map what this one cannot.
-func (m *mapper) isBehindMount() bool { return m.record.Mount().IsLatestRewrite(m.record) }
+func (m *mapper) isDirectlyBehindMount() bool { return m.record.Mount().IsLatestRewrite(m.record) }
 
 // hasLaterPlace reports whether anybody may read the results.
 func (m *mapper) hasLaterPlace() bool {

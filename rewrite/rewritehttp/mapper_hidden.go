@@ -13,29 +13,35 @@ import (
 )
 
 // wouldShowUpstream reports whether a URL would still have the upstream's address when it has passed the mounts around
-// this place. It can have that even after it has been mapped here, if an outer rule has made it the request's Host.
+// this place. It does now what each of them will do, from the innermost outwards, until the address is gone or no mount is
+// left. A URL can have that address even after it has been mapped here, if an outer rule has made it the request's Host.
 func (m *mapper) wouldShowUpstream(url string, mark httpcopy.Mark, outcome inspect.Outcome) bool {
 	mount := m.record.Mount()
-	isDueAtMount := !outcome.IsMapped() && !m.isBehindMount()
-	for ; inrewrite.ShowsUpstream(m.inverse, url); mount, isDueAtMount = mount.Earlier().Mount(), true {
+	// The nearest mount tries only what a Middleware has kept from being mapped here. All outer ones map in any case.
+	isDueAtMount := !outcome.IsMapped() && !m.isDirectlyBehindMount()
+	for inrewrite.ShowsUpstream(m.inverse, url) {
 		if mount == nil {
 			return true
 		}
 		if isDueAtMount {
-			url, _ = inrewrite.MapURL(m.restOfURL(inverseOfMount(mount, mount.Hop()), mark), url)
+			url, _ = inrewrite.MapURL(m.inverseForRest(inverseOfMount(mount, mount.Hop()), mark), url)
 		}
 		if earlier := mount.Earlier(); earlier != nil && !earlier.IsOfMount() && earlier.Client().Host != mount.Record.Before.Host {
 			return false // a Middleware has set that Host, and a writer that this place cannot see may undo that
 		}
+		mount, isDueAtMount = mount.Earlier().Mount(), true
 	}
 	return false
 }
 
-// leadsElsewhere reports whether a URL with the upstream's address, which this place has turned into to, would pass an
-// outer mount unmapped, whose rules would then change its path. After a rule that adds /store, a client who follows /login
-// reaches /store/login. After a short link, it reaches /login.
+// leadsElsewhere reports whether the client would reach another page by to, which this place has made of the upstream's url.
+// That is so if an outer mount cannot map it, but would rewrite a request for it. If that mount adds /store to every
+// path, /login leads to /store/login, and is removed. If it only has a rule for another page, /login arrives, and stays.
 func (m *mapper) leadsElsewhere(url, to string) bool {
-	for mount := m.record.Mount().Earlier().Mount(); mount != nil && inrewrite.ShowsUpstream(m.inverse, url); mount = mount.Earlier().Mount() {
+	if !inrewrite.ShowsUpstream(m.inverse, url) {
+		return false
+	}
+	for mount := m.record.Mount().Earlier().Mount(); mount != nil; mount = mount.Earlier().Mount() {
 		var outcome inspect.Outcome
 		to, outcome = inrewrite.MapURL(inverseOfMount(mount, nil), to)
 		followed := rewrite.URL{Scheme: mount.Record.Before.Scheme, Host: mount.Record.Before.Host, Path: cmp.Or(pathOf(to), "/")}

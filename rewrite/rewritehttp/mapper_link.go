@@ -1,6 +1,7 @@
 package rewritehttp
 
-// The headers in which a value has several URLs, and the passive ones, of whose URLs only some are mapped.
+// Link and Refresh, whose URLs are parts of a value, and the passive headers of headers.go, in which only the URLs that
+// isDue accepts are mapped.
 
 import (
 	"slices"
@@ -16,19 +17,20 @@ import (
 // so it returns the mapper to go on with.
 func (m mapper) mapEach(h mappedHeader, value string) (string, mapper) {
 	to := inrewrite.EditURLs(h.name, value, func(url, relations string) string {
-		header := h.name + pageRelation(relations) // so that a link which turns a page shares its mark with no other kind
-		mark := m.marks.of(header, url)
-		if h.isPassive && !m.isDue(url, mark, header != "Link") {
-			m.note(header, url, url, mark, inspect.Unmapped) // a mark of its own keeps it from taking that of another link
+		markName := h.name + pageRelation(relations) // so that a link which turns a page shares its mark with no other kind
+		mark := m.marks.of(markName, url)
+		isFollowed := markName != "Link" // which holds for all but a link that turns no page
+		if h.isPassive && !m.isDue(url, mark, isFollowed) {
+			m.note(markName, url, url, mark, inspect.Unmapped) // a mark of its own keeps it from taking that of another link
 			return url
 		}
-		return m.mapURL(header, url, mark)
+		return m.mapURL(markName, url, mark)
 	})
 	return to, m
 }
 
 // isDue reports whether a URL of a passive header is to be mapped. It is if it has the upstream's address, or if an earlier
-// place has begun to map it. One that clients follow is due too, unless its writer has known a prefix that is still to be added.
+// place has begun to map it. One that clients follow is due too, unless its path has the prefix of this place or an outer one.
 func (m *mapper) isDue(url string, mark httpcopy.Mark, isFollowed bool) bool {
 	if inrewrite.ShowsUpstream(m.inverse, url) || mark.Origin != httpcopy.Unmapped {
 		return true

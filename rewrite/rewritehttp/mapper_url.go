@@ -16,7 +16,7 @@ import (
 // have left on it.
 func (m *mapper) mapURL(header, written string, mark httpcopy.Mark) string {
 	url := fillHost(written, m.record)
-	if url != written {
+	if url != written { // it has got the client's own host, which must not be mapped again
 		mark.Origin = httpcopy.Finished
 	}
 	isExempt := inrewrite.Omits(m.inverse, rewrite.MapLocation) || m.leadsBack(url)
@@ -28,11 +28,11 @@ func (m *mapper) mapURL(header, written string, mark httpcopy.Mark) string {
 		mark.Path = httpcopy.Finished
 	}
 
-	to, outcome := inrewrite.MapURL(m.restOfURL(m.inverse, mark), url)
+	to, outcome := inrewrite.MapURL(m.inverseForRest(m.inverse, mark), url)
 	if second, ok := m.secondInverse(mark, outcome); ok {
-		to, outcome = inrewrite.MapURL(m.restOfURL(second, mark), url)
+		to, outcome = inrewrite.MapURL(m.inverseForRest(second, mark), url)
 	}
-	mayRemove := m.exchange.HidesUpstream && !isExempt && outcome != inspect.Explicit
+	mayRemove := m.exchange.HidesUpstream && !isExempt && outcome != inspect.Explicit // see mapper_hidden.go
 	if mayRemove && (m.wouldShowUpstream(to, mark, outcome) || !isPublic && m.leadsElsewhere(url, to)) {
 		return ""
 	}
@@ -42,14 +42,14 @@ func (m *mapper) mapURL(header, written string, mark httpcopy.Mark) string {
 	return to
 }
 
-// restOfURL returns the variant of v that maps what the mark has left. Explicit mappings apply in any case.
-func (m *mapper) restOfURL(v rewrite.Inverse, mark httpcopy.Mark) rewrite.Inverse {
-	switch hasPath, hasOrigin := mark.Path <= m.goal, mark.Origin <= m.goal; {
-	case hasPath && hasOrigin:
+// inverseForRest returns the variant of v that maps what the mark has left. Explicit mappings apply in any case.
+func (m *mapper) inverseForRest(v rewrite.Inverse, mark httpcopy.Mark) rewrite.Inverse {
+	switch isPathDone, isOriginDone := mark.Path <= m.goal, mark.Origin <= m.goal; {
+	case isPathDone && isOriginDone:
 		return v.Without(rewrite.MapLocation)
-	case hasPath:
+	case isPathDone:
 		return inrewrite.KeepingPaths(v, m.record.First().Before)
-	case hasOrigin:
+	case isOriginDone:
 		return inrewrite.WithFinalHost(v, withoutDefaultPort(publicURL(m.record)))
 	}
 	return v

@@ -65,3 +65,19 @@ func TestHandlerGoesByTheSchemeThatIsTrusted(t *testing.T) {
 		assert.Equal(t, want, w.Code)
 	}
 }
+
+// The BeforeLocation rules of the second route never run, so mapping back must do without them.
+func TestLocationAfterAChangeOfRoute(t *testing.T) {
+	first := at("/", "first", before(rewrite.SetHost("web.example")))
+	second := at("/", "second", before(rewrite.DeleteQuery("t")), rewrite.Rule{Action: rewrite.RewriteURL("/u/{id}?t={t}", "/t/{t}/u/{id}")})
+	second.Pattern.Host = "web.example"
+	table, err := route.NewTable([]route.Route[service]{first, second}, nil)
+	require.NoError(t, err)
+	var got string
+	rewritehttp.Mount("/s", http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		_, r, err := routehttp.Route(table, rulesOf, nil, r)
+		require.NoError(t, err)
+		got, _ = rewritehttp.Inverse(r).Location("/t/own/u/8")
+	})).ServeHTTP(httptest.NewRecorder(), httptest.NewRequest("GET", "/s/u/7?t=own", nil))
+	assert.Equal(t, "/s/u/8?t=own", got)
+}
