@@ -98,6 +98,9 @@ func TestMemoryOfATable(t *testing.T) {
 		rules := movedFolders(n)
 		var p *rewrite.Program
 		assert.Less(t, bytesAllocatedBy(func() { p = rewrite.MustCompile(rules, nil) }), most, n)
+		if tagged(t, "purego") { // where Reuse discards its memory
+			continue
+		}
 		s := new(rewrite.Scratch)
 		assert.Zero(t, testing.AllocsPerRun(10, func() {
 			u := rewrite.URL{Path: "/shop/categor%79-7/cart"}
