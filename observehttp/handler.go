@@ -42,6 +42,16 @@ import (
 // middleware that copies the request, as Request.WithContext does, hides the Pattern of a router behind it. A second
 // Handler directly inside that middleware restores it, and needs no functions. Tracing, such as otelhttp, goes outside.
 //
+// If that middleware is inside a mount, the Pattern lacks the mount's prefix. A request that [http.TimeoutHandler] has ended
+// has no Pattern, and gin sets none.
+//
+// Attempts are reported by a pool, by rewritehttp.NewProxyTransport, and by the ModifyResponse and ErrorHandler of
+// rewritehttp.NewProxy. If you replace all of those, their outcome is missing. A guard's check has to pass the request's context
+// on, or it counts as Denied. A mirror needs an unrelated context, or it counts as the last attempt.
+//
+// [http.MaxBytesReader] cannot close the connection through this Handler's writer. Put [http.MaxBytesHandler] outside, or set
+// "Connection: close" with your 413, which otherwise waits for up to 256 KB of the upload.
+//
 // next gets a writer that supports [http.ResponseController], [http.Flusher], [http.Hijacker], [io.ReaderFrom] and
 // [http.CloseNotifier] if the underlying writer does. When next returns, the original request gets the Pattern, and
 // the temporary files of an upload are removed. Path values and parsed forms stay with the copy, which gets only

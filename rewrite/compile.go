@@ -37,7 +37,7 @@ import (
 // [RewriteURL] can have 32 query parameters.
 //
 // [limits]: https://github.com/readdress/readdress/blob/main/docs/reliability.md#rules-and-routes
-// [check untrusted rules]: https://github.com/readdress/readdress/blob/main/docs/reliability.md#loading-rules-from-tenants
+// [check untrusted rules]: https://github.com/readdress/readdress/blob/main/docs/tenants.md#loading-rules-from-tenants
 func Compile(rules []Rule, opts *Options) (*Program, error) {
 	p := newPreparer(opts)
 	return p.compile(rules)

@@ -22,6 +22,9 @@ import (
 //
 // An invalid backend that is not skipped yields [ErrInvalidBackend]. The index
 // is -1 with [ErrNoBackend] and with ErrExhausted.
+//
+// If an Invalid backend has to keep its share, as the Gateway API demands, call Pick first, and PickExcept only if the picked
+// backend is down. The shares are then right only if the backends to skip do not depend on the request.
 func (p *Picker) PickExcept(h uint64, skip func(i int) bool) (int, error) {
 	if p == nil || p.kind == kindNone {
 		return -1, ErrNoBackend

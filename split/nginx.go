@@ -69,6 +69,12 @@ const (
 // the name of the only backend, or NginxOptions.Invalid if there is no usable
 // one.
 //
+// The blocks belong in nginx's http section, and a target in the proxy_pass of its route's location. The names of the
+// backends are those of your upstream blocks. Also define the upstream of NginxOptions.Invalid, and let it answer 500.
+//
+// nginx chooses anew for each request, unless NginxOptions.Key identifies the user. All requests with an empty key go to one
+// backend, so use the key $user, and define it with map $cookie_id $user { "" $request_id; default $cookie_id; }.
+//
 // Shares are computed by [Percentages]. Rows of 0.00%, which nginx rejects, are
 // commented out. An invalid backend's share goes to the invalid target, as does
 // everything if all weights are 0.

@@ -132,6 +132,23 @@ func TestOpenTelemetryGetsTheRouteTheVersionAndTheCause(t *testing.T) {
 	assert.Contains(t, events[0].Attributes, attribute.String("exception.message", "rewrite: path has a dot-segment"))
 }
 
+func TestOpenTelemetryHasNoMetricsOfAResponseThatBreaksOff(t *testing.T) {
+	reader := sdkmetric.NewManualReader()
+	otel.SetMeterProvider(sdkmetric.NewMeterProvider(sdkmetric.WithReader(reader)))
+	counted := 0
+	breaking := http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		io.WriteString(w, "a part")
+		panic(http.ErrAbortHandler) // as a ReverseProxy does
+	})
+	handler := withOpenTelemetry(observehttp.Handler(breaking, func(*http.Request, observehttp.Record) { counted++ }))
+	assert.Panics(t, func() { handler.ServeHTTP(httptest.NewRecorder(), httptest.NewRequest("GET", "/", nil)) })
+
+	var collected metricdata.ResourceMetrics
+	require.NoError(t, reader.Collect(t.Context(), &collected))
+	assert.Empty(t, collected.ScopeMetrics)
+	assert.Equal(t, 1, counted)
+}
+
 func labelsOfTheDuration(t *testing.T, reader sdkmetric.Reader) []attribute.KeyValue {
 	var collected metricdata.ResourceMetrics
 	require.NoError(t, reader.Collect(t.Context(), &collected))

@@ -69,7 +69,7 @@ func checkTenant(rules any) error {
 // Finally, no expression or other text may take over 1,000 bytes. If an expression lists many
 // alternatives, split it among several rules.
 //
-// [the manual's advice]: https://github.com/readdress/readdress/blob/main/docs/reliability.md#loading-rules-from-tenants
+// [the manual's advice]: https://github.com/readdress/readdress/blob/main/docs/tenants.md#loading-rules-from-tenants
 func Example_checkTenant() {
 	for _, file := range []string{
 		`[{"action": {"rewritePath": ["^/users/([0-9]+)$", "/u/$1"]}}]`,

@@ -67,6 +67,35 @@
 // Behind a balancer that ends TLS, [TrustHTTPS] says that the client uses https. Neither a header nor
 // the request line can claim that.
 //
+// # Limits of uploads
+//
+// [ModifyResponse] says what a proxy does if a backend answers during an upload. These limits remain:
+//
+//   - If an HTTP/2 backend answers with a status above 299, Go stops sending it the upload, so it must not wait for the rest.
+//   - Once the backend is done, the rest of the upload is discarded for a few seconds, and a client that pauses is cut off.
+//     If that client reads only after sending, it can get a reset in place of the answer.
+//   - nginx stops sending when an answer begins. If its upload is chunked, pauses or takes over five seconds, a backend
+//     that waits for the rest does not get it.
+//   - Go's server sends no header to a client with "Expect: 100-continue" while that pauses its upload, so the answer is lost
+//     if it passes 1 MB and the pause goes on. A backend that answers without inviting the body and then waits for it, as a Go
+//     server does after a flush, is given up only after ten minutes.
+//   - If a backend resets its connection during an upload, a page with neither a length nor chunks counts as cut off, even
+//     if it was whole. The client then gets 502.
+//   - Do not give a request to a second backend after the first has read a part of its body. If you store an upload to send it
+//     again, wrap the stored copy in [io.NopCloser].
+//   - The bytes that a client sends into an upgraded connection before it has received the 101 arrive only if a Mount, a
+//     Handler or a pool is in front of the proxy. WebSocket clients send none.
+//
+// # Dropping a silent client
+//
+// For that, a proxy needs the server's writer. It gets it from a Mount, a Handler, a pool or observehttp.Handler anywhere in
+// front of it, and from a guard or a route of routehttp.NewHandler whose handler is the proxy itself. A middleware further out
+// that wraps the writer needs the method Unwrap.
+//
+// In HTTP/1, dropping a client cancels the context of its request, so an [http.TimeoutHandler] behind the handler that has the
+// writer answers 503. An HTTP/1.0 client that stalls a response without a length only loses its backend, because dropping it
+// would make the part look whole.
+//
 // # Memory and concurrency
 //
 // The strings of a rewritten request are on the heap, not in a Scratch, because net/http may read a request for

@@ -24,7 +24,8 @@ import (
 //   - It speaks HTTP/2 over TLS, even if you set TLSClientConfig. For a plain gRPC backend, set Protocols.
 //   - It gives a backend one second to refuse an upload with "Expect: 100-continue" before the body is sent.
 //   - Its DialContext wraps each connection, to notice a hang-up during an upload, bytes behind the end of a response, and
-//     HTTP/2 that has been dead for a request of a second or more. Yours has to call it, and to return that connection.
+//     HTTP/2 that has been dead for a request of a second or more. Yours has to call it, and to return that connection or a
+//     wrapper with the method NetConn.
 //
 // The proxies of [NewProxy] share one already. Make your own to change a setting, and then use it for all your proxies
 // and across reloads, because each has its own idle connections. A ServerName in TLSClientConfig applies to every
@@ -43,6 +44,7 @@ func NewProxyTransport() *ProxyTransport {
 
 // A ProxyTransport is an [http.Transport] for an [httputil.ReverseProxy]. It gives up a client or a backend that falls
 // silent in a body, as [the manual] describes. Clients have no such limit in a request that came from no server.
+// It never extends a deadline of your server, which alone can limit the wait for the last few kilobytes of a response.
 //
 // It withholds a backend's interim responses, such as 100 Continue and 103 Early Hints. After each one, httputil would
 // clear the headers that a middleware has set, and [http.TimeoutHandler] would take its status for the final one. A client
@@ -72,7 +74,8 @@ type ProxyTransport struct {
 	// an HTTP/1 upload that no stream answers. 0 means one minute, and a negative value no limit.
 	MaxSenderPause time.Duration
 	// MaxReceiverPause is how long a peer may take nothing of a body. It also replaces MaxSenderPause for an HTTP/2
-	// upload. 0 means ten minutes, and a negative value no limit.
+	// upload, whose window another upload may hold. 0 means ten minutes, and a negative value no limit. That is so long
+	// because socket buffers empty in large steps, and one minute would cut a download of 16 KB a second.
 	MaxReceiverPause time.Duration
 }
 

@@ -1,5 +1,5 @@
 // Login is a proxy that puts a form login in front of a backend, which it serves below /app. It is
-// written to be copied, and docs/logins.md explains its routes. In a clone, run these in two terminals:
+// written to be copied, and docs/logins.md explains its guard. In a clone, run these in two terminals:
 //
 //	go run ./examples/proxy/backend 127.0.0.1:9001
 //	go -C examples/routers run ./login

@@ -28,7 +28,7 @@ var effects = []string{"log/...", "net", "net/http/...", "os/...", "syscall/..."
 // effectsButTime is for packages that handle timestamps as data.
 var effectsButTime = []string{"log/...", "net", "net/http/...", "os/...", "syscall/..."}
 
-// The folders of internal, which the map in docs/architecture.md describes.
+// The folders of internal, which the map in internal/README.md describes.
 const (
 	textFolder    = "internal/text/..."
 	faultsFolder  = "internal/faults/..."
@@ -337,7 +337,7 @@ func TestImportDirection(t *testing.T) {
 	for _, p := range packages(t) {
 		row := slices.IndexFunc(importRules, func(r importRule) bool { return matchesAny(strings.Fields(r.pkg), p.rel) })
 		if row < 0 {
-			t.Errorf("package %s has no row in importRules: move it into a folder of the map in docs/architecture.md, or if it is public, add a row that says what it may import", p.rel)
+			t.Errorf("package %s has no row in importRules: move it into a folder of the map in internal/README.md, or if it is public, add a row that says what it may import", p.rel)
 			continue
 		}
 		rule := importRules[row]

@@ -1,6 +1,6 @@
 package livetest
 
-// The rows of docs/nginx.md, each tried with nginx and with the counterpart that the page names.
+// What docs/nginx.md says about single directives, each tried with nginx and with its counterpart. edge_test.go has the program.
 // Time limits are shortened, so these tests show what a limit covers, and not its default.
 
 import (
@@ -468,6 +468,14 @@ func TestLiveNginxPageAuthRequest(t *testing.T) {
 		s.get("shop.example", "/admin", fields{"Cookie": "stranger"}) // whom the service sends to a form that answers 200
 		assert.EqualValues(t, 1, served.Swap(0), name)
 	}
+}
+
+func TestLiveNginxPageAccelRedirect(t *testing.T) {
+	backend := backendOf(t, func(w http.ResponseWriter, _ *http.Request) { w.Header().Set("X-Accel-Redirect", "/files/a") })
+	res, page := nginxBefore(t, backend, "location /files/ { internal; return 200 file; }").get("shop.example", "/", nil)
+	assert.Equal(t, []string{"", "file"}, []string{res.Header.Get("X-Accel-Redirect"), page})
+	res, page = serving(t, rewritehttp.Handler(nil, nil, quietProxy(backend))).get("shop.example", "/", nil)
+	assert.Equal(t, []string{"/files/a", ""}, []string{res.Header.Get("X-Accel-Redirect"), page})
 }
 
 func TestLiveNginxPageAccessLog(t *testing.T) {

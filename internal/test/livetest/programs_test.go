@@ -1,8 +1,9 @@
 package livetest
 
-// The manual's whole programs for a canary and an ingress proxy, with what their pages say to try.
+// The manual's whole programs for a canary, a login and an ingress proxy, with what their pages say to try.
 
 import (
+	"encoding/base64"
 	"fmt"
 	"net"
 	"net/http"
@@ -86,6 +87,26 @@ func TestLinkedCanaryOfTheManual(t *testing.T) {
 	p.backends["9002"].Close()
 	assert.Equal(t, []string{"9003", "9003", "9003", "9003"}, answers(onCanary))
 	assert.Equal(t, []string{"502", "502", "502", "502"}, answers(tester))
+}
+
+func TestLinkedLoginOfTheManual(t *testing.T) {
+	optin.Linked.Require(t)
+	p := newPageProgram(t, "logins.md")
+	p.write(t, "main.go", strings.Replace(firstBlock(t, p.page, "go"), "rand.Text()", `"secret" + rand.Text()[:0]`, 1))
+	proxy := startMain(t, p.addr, p.dir)
+	status := func(target, credentials string, header fields) int {
+		header["Authorization"] = "Basic " + base64.StdEncoding.EncodeToString([]byte(credentials))
+		res, _ := proxy.get("shop.example", target, header)
+		return res.StatusCode
+	}
+	assert.Equal(t, 200, status("/app/orders", "admin:secret", fields{}))
+	assert.Equal(t, 200, status("/app/static/a.css", "", fields{}))
+	assert.Equal(t, 403, status("/app/orders", "admin:secret", fields{methodField: "POST", "Sec-Fetch-Site": "cross-site"}))
+	for _, target := range []string{"/app/", "/app/orders", "/app/static/..%2Forders"} {
+		for _, credentials := range []string{"", "admin:", "admin:secret2", "ann:secret"} {
+			assert.Equal(t, 401, status(target, credentials, fields{}), "%s as %s", target, credentials)
+		}
+	}
 }
 
 func TestLinkedIngressProxyOfTheManual(t *testing.T) {

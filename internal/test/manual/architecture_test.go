@@ -58,8 +58,8 @@ func TestArchitectureRewritesAsItSays(t *testing.T) {
 
 func TestArchitectureMapsEachFolderOfInternal(t *testing.T) {
 	var mapped, folders []string
-	row := regexp.MustCompile(`(?m)^\| \[(\w+)\]\(\.\./internal/`)
-	for _, match := range row.FindAllStringSubmatch(repo.Read(t, "docs/architecture.md"), -1) {
+	row := regexp.MustCompile(`(?m)^\| \[(\w+)\]\(`)
+	for _, match := range row.FindAllStringSubmatch(repo.Read(t, "internal/README.md"), -1) {
 		mapped = append(mapped, match[1])
 	}
 	entries, err := os.ReadDir("internal")

@@ -1,10 +1,8 @@
 package manual_test
 
-// The manual's code for authors of controllers: a block for nginx, and a rewriter of one's own.
+// The manual's code for authors of controllers.
 
 import (
-	"fmt"
-	"log"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -16,21 +14,6 @@ import (
 	"github.com/readdress/readdress/route/ingress/nginx"
 	"github.com/readdress/readdress/split"
 )
-
-func Example_splitClients() {
-	backends := []split.Backend{{Name: "coffee_v1", Weight: 2}, {Name: "coffee_v2", Weight: 1}}
-	config, targets, err := split.AppendNginx(nil, []split.NginxRule{{Namespace: "default", Route: "cafe", Backends: backends}}, nil)
-	if err != nil {
-		log.Fatal(err)
-	}
-	fmt.Printf("%sproxy_pass http://%s;\n", config, targets[0])
-	// Output:
-	// split_clients $request_id $split_default_route_cafe_rule_0 {
-	//     66.67% coffee_v1;
-	//     * coffee_v2; # 33.33%
-	// }
-	// proxy_pass http://$split_default_route_cafe_rule_0;
-}
 
 func matchPlain(in *ingress.Ingress, c *ingress.Cluster) bool {
 	return c.Claims(in, []string{"plain"}, nil) // every Ingress of the class "plain"

@@ -4,40 +4,33 @@ package manual_test
 
 import (
 	"fmt"
-	"log"
 	"maps"
-	"net/http"
-	"net/http/httputil"
-	"net/url"
 	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/readdress/readdress/internal/test/live"
 	"github.com/readdress/readdress/internal/test/testseed"
-	"github.com/readdress/readdress/rewrite/rewritehttp"
 	"github.com/readdress/readdress/split"
-	"github.com/readdress/readdress/split/splithttp"
 )
 
-type pool struct {
+type group struct {
 	backends []split.Backend
 	picker   *split.Picker // made from backends
 	isUp     func(name string) bool
 }
 
-func (p *pool) pick() (name string, err error) {
-	isDown := func(i int) bool { return p.backends[i].Invalid || !p.isUp(p.backends[i].Name) }
-	i, err := p.picker.PickExcept(0, isDown)
+func (g *group) pick() (name string, err error) {
+	isDown := func(i int) bool { return g.backends[i].Invalid || !g.isUp(g.backends[i].Name) }
+	i, err := g.picker.PickExcept(0, isDown)
 	if err != nil {
 		return "", err
 	}
-	return p.backends[i].Name, nil
+	return g.backends[i].Name, nil
 }
 
-func pickWithStandby(primary, standby *pool) (name string, err error) {
+func pickWithStandby(primary, standby *group) (name string, err error) {
 	name, err = primary.pick()
 	if err != nil {
 		return standby.pick()
@@ -45,11 +38,11 @@ func pickWithStandby(primary, standby *pool) (name string, err error) {
 	return name, nil
 }
 
-// poolOf returns a pool in which the backends are up unless down names them.
-func poolOf(t *testing.T, down *[]string, backends ...split.Backend) *pool {
+// groupOf returns a group in which the backends are up unless down names them.
+func groupOf(t *testing.T, down *[]string, backends ...split.Backend) *group {
 	picker, err := split.New(backends, nil)
 	require.NoError(t, err)
-	return &pool{backends, picker, func(name string) bool { return !slices.Contains(*down, name) }}
+	return &group{backends, picker, func(name string) bool { return !slices.Contains(*down, name) }}
 }
 
 // outcomes counts the names and errors of a thousand picks.
@@ -68,7 +61,7 @@ func outcomes(pick func() (string, error)) map[any]int {
 
 func TestHealthyBackendsShareTheTurnsOfOneThatIsDown(t *testing.T) {
 	var down []string
-	p := poolOf(t, &down, split.Backend{Name: "a", Weight: 60}, split.Backend{Name: "b", Weight: 20}, split.Backend{Name: "c", Weight: 20})
+	p := groupOf(t, &down, split.Backend{Name: "a", Weight: 60}, split.Backend{Name: "b", Weight: 20}, split.Backend{Name: "c", Weight: 20})
 	allUp := map[any]int{"a": 600, "b": 200, "c": 200}
 	assert.InDeltaMapValues(t, allUp, outcomes(p.pick), 3)
 
@@ -99,7 +92,7 @@ func TestSharesHoldIfTheCandidatesDependOnTheRequest(t *testing.T) {
 		}
 
 		var down []string
-		p := poolOf(t, &down, backends...)
+		p := groupOf(t, &down, backends...)
 		for range rounds {
 			for k := range kinds {
 				down = kinds[k]
@@ -146,7 +139,7 @@ func TestPickInFrontKeepsTheShareOfAnInvalidBackend(t *testing.T) {
 }
 
 func TestEachPickAsksAboutEveryBackend(t *testing.T) {
-	p := poolOf(t, nil, split.Backend{Name: "a", Weight: 60}, split.Backend{Name: "b", Weight: 20}, split.Backend{Name: "c", Weight: 20})
+	p := groupOf(t, nil, split.Backend{Name: "a", Weight: 60}, split.Backend{Name: "b", Weight: 20}, split.Backend{Name: "c", Weight: 20})
 	questions := make(map[string]int)
 	p.isUp = func(name string) bool {
 		questions[name]++
@@ -178,7 +171,7 @@ func TestAStandbyGetsRequestsOnlyWhileAllOthersAreDown(t *testing.T) {
 		"one is invalid":    {[]split.Backend{a, invalid}, nil, map[any]int{"a": 1000}},
 		"no other is up":    {[]split.Backend{a, invalid}, []string{"a"}, map[any]int{"standby": 1000}},
 	} {
-		primary, standby := poolOf(t, &c.down, c.primary...), poolOf(t, &c.down, split.Backend{Name: "standby", Weight: 1})
+		primary, standby := groupOf(t, &c.down, c.primary...), groupOf(t, &c.down, split.Backend{Name: "standby", Weight: 1})
 		assert.InDeltaMapValues(t, c.want, outcomes(func() (string, error) { return pickWithStandby(primary, standby) }), 3, name)
 	}
 }
@@ -192,22 +185,5 @@ func TestTheWeightZeroMakesNoStandby(t *testing.T) {
 		i, err := picker.Pick()
 		require.NoError(t, err)
 		assert.Equal(t, dead, i)
-	}
-}
-
-func addPool(mux *http.ServeMux, first, second *url.URL) {
-	picker, err := split.New([]split.Backend{{Name: "shop", Weight: 1}}, nil)
-	if err != nil {
-		log.Fatal(err)
-	}
-	servers := []*httputil.ReverseProxy{rewritehttp.NewProxy(first), rewritehttp.NewProxy(second)}
-	mux.Handle("/", splithttp.Handler(picker, nil, servers))
-}
-
-func TestManualPassesOverADeadServer(t *testing.T) {
-	mux := http.NewServeMux()
-	addPool(mux, &url.URL{Scheme: "http", Host: live.ReserveAddr(t)}, serving(t, http.NotFound))
-	for range 4 {
-		assert.Equal(t, http.StatusNotFound, get(mux, "/").Code)
 	}
 }

@@ -1,6 +1,6 @@
 package manual_test
 
-// The page on logins. Its first program has its own tests in examples/routers/login.
+// The page on logins. Its program is tested in internal/test/livetest, and the form login in examples/routers/login.
 
 import (
 	"fmt"

@@ -46,7 +46,7 @@ func manualBlocks(t *testing.T) (programs, others []block) {
 		found := codeBlock.FindAllStringSubmatch(repo.Read(t, page), -1)
 		for i := 0; i < len(found); i++ {
 			b := block{page: page, language: found[i][1], text: found[i][2]}
-			isProgram, listens := strings.HasPrefix(b.text, "package main\n"), strings.Contains(b.text, "localhost:8080")
+			isProgram, listens := strings.HasPrefix(b.text, "package main\n"), strings.Contains(b.text, "localhost:8")
 			if isProgram && listens {
 				continue
 			}
@@ -132,6 +132,23 @@ func TestReadmeHasItsCommandsOnTheFirstScreen(t *testing.T) {
 		assert.Contains(t, firstScreen, "\n"+command+"\n")
 	}
 	assert.Contains(t, firstScreen, "go get "+repo.Module)
+}
+
+func TestTheManualStaysShort(t *testing.T) {
+	words := func(pages ...string) (n int) {
+		for _, page := range pages {
+			n += len(strings.Fields(repo.Read(t, page)))
+		}
+		return n
+	}
+	assert.Less(t, words(manualPages(t)...), 23_000)
+	assert.Less(t, words("docs/tutorial.md"), 1150)
+	assert.Less(t, words("docs/upgrading.md", "docs/gateway/upgrading.md"), 3000)
+	for page, lines := range map[string]int{"docs/nginx.md": 100, "docs/logins.md": 30} {
+		_, program, _ := strings.Cut(repo.Read(t, page), "```go\n")
+		program, _, _ = strings.Cut(program, "```")
+		assert.LessOrEqual(t, strings.Count(program, "\n"), lines, page)
+	}
 }
 
 func TestTheIndexLeadsToEveryPage(t *testing.T) {

@@ -46,14 +46,14 @@ func rewriting(program *rewrite.Program, target *url.URL) http.Handler {
 var tenantName = regexp.MustCompile(`^[a-z0-9_-]+$`)
 
 func byTenant(target *url.URL, tenantOf func(*http.Request) string) http.Handler {
-	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	return rewritehttp.Handler(nil, nil, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		tenant := tenantOf(r)
 		if !tenantName.MatchString(tenant) {
 			http.Error(w, "no valid tenant", http.StatusForbidden)
 			return
 		}
 		rewritehttp.NewProxy(target.JoinPath("t", tenant)).ServeHTTP(w, r)
-	})
+	}))
 }
 
 func loggedInAs(tenant string) func(*http.Request) string {
