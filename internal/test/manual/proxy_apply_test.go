@@ -46,14 +46,14 @@ func rewriting(program *rewrite.Program, target *url.URL) http.Handler {
 var tenantName = regexp.MustCompile(`^[a-z0-9_-]+$`)
 
 func byTenant(target *url.URL, tenantOf func(*http.Request) string) http.Handler {
-	return rewritehttp.Handler(nil, nil, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		tenant := tenantOf(r)
 		if !tenantName.MatchString(tenant) {
 			http.Error(w, "no valid tenant", http.StatusForbidden)
 			return
 		}
 		rewritehttp.NewProxy(target.JoinPath("t", tenant)).ServeHTTP(w, r)
-	}))
+	})
 }
 
 func loggedInAs(tenant string) func(*http.Request) string {
@@ -154,7 +154,7 @@ func TestTrafficThroughTheRecipeForTenants(t *testing.T) {
 
 func TestClientsStayBelowTheirTenant(t *testing.T) {
 	target := echoingTarget(t)
-	handler := byTenant(target, loggedInAs("acme"))
+	handler := rewritehttp.Handler(nil, nil, byTenant(target, loggedInAs("acme")))
 	assert.Equal(t, "/t/acme/cart/a%2Fb?x=1", get(handler, "/cart/a%2Fb?x=1").Body.String())
 
 	withRule := rewritehttp.Handler(programAt(rewrite.AfterLocation, rewrite.AddPathPrefix("/t/acme")), nil, rewritehttp.NewProxy(target))
@@ -171,5 +171,16 @@ func TestClientsStayBelowTheirTenant(t *testing.T) {
 
 func TestRedirectsLoseThePathOfTheTenant(t *testing.T) {
 	target := serving(t, http.RedirectHandler("/t/acme/login", http.StatusFound).ServeHTTP)
-	assert.Equal(t, "/login", follow(byTenant(target, loggedInAs("acme")), "/cart"))
+	assert.Equal(t, "/login", follow(rewritehttp.Handler(nil, nil, byTenant(target, loggedInAs("acme"))), "/cart"))
+}
+
+// If the recipe had a Handler of its own, that one would hide the tenant's folder from the mount.
+func TestAMountAroundTheRecipeKnowsTheFolderOfTheTenant(t *testing.T) {
+	target := serving(t, func(w http.ResponseWriter, r *http.Request) {
+		w.Header().Set("X-Next", "/t/acme/page2")
+		http.Redirect(w, r, "/login", http.StatusFound)
+	})
+	header := get(rewritehttp.Mount("/app", byTenant(target, loggedInAs("acme")), "X-Next"), "/app/cart").Header()
+	assert.Equal(t, "/app/page2", header.Get("X-Next"))
+	assert.Equal(t, "/login", header.Get("Location"), "it lies outside the tenant's folder")
 }
