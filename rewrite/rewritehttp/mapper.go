@@ -69,23 +69,23 @@ func newMapper(inverse rewrite.Inverse, at place) mapper {
 	return m
 }
 
-// secondInverse returns the Inverse to try if the place's own has not mapped a path. It undoes nothing but the rewrite of
-// the nearest mount, say /shop, and so turns /login into /shop/login.
-func (m *mapper) secondInverse(mark httpcopy.Mark, outcome inspect.Outcome) (rewrite.Inverse, bool) {
+// secondInverse returns the Inverse to try if the place's own has not mapped a path, or nil. It undoes nothing but the
+// rewrite of the nearest mount, say /shop, and so turns /login into /shop/login.
+func (m *mapper) secondInverse(mark httpcopy.Mark, outcome inspect.Outcome) *rewrite.Inverse {
 	mount := m.record.Mount()
 	if outcome.IsMapped() || mark.Path <= m.goal || mount == nil {
-		return rewrite.Inverse{}, false
+		return nil
 	}
 	hop := mount.Hop()
 	switch {
 	// A Forward rule that cannot be undone, such as SetPath, may be for this backend alone, so the prefix is still due.
 	case m.place == inProxy && outcome == inspect.Blocked && m.isDirectlyBehindMount():
-		return inverseOfMount(mount, hop), true
+		return new(inverseOfMount(mount, hop))
 	// The value lies outside the target's base path, such as /v2, so it is from this process, as from an ErrorHandler.
 	case m.place == inMount && hop != nil && hop.HasBase():
-		return inverseOfMount(mount, nil), true
+		return new(inverseOfMount(mount, nil))
 	}
-	return rewrite.Inverse{}, false
+	return nil
 }
 
 // levelAfter returns the new level of a path or origin. isKept says that this place has been told to leave it alone.

@@ -34,7 +34,7 @@ func (m *mapper) mapCookie(value string) (_ string, isOfBackend bool) {
 	}
 
 	to, outcome := inrewrite.MapCookie(v, value)
-	if second, ok := m.secondInverse(mark, outcome); ok {
+	if second := m.secondInverse(mark, outcome); second != nil {
 		to, outcome = inrewrite.MapCookie(second.Without(rewrite.MapCookieDomain), to)
 	}
 	isOfBackend = mark.IsOfBackend || m.exchange.HidesUpstream

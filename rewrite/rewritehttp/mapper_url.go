@@ -29,8 +29,8 @@ func (m *mapper) mapURL(header, written string, mark httpcopy.Mark) string {
 	}
 
 	to, outcome := inrewrite.MapURL(m.inverseForRest(m.inverse, mark), url)
-	if second, ok := m.secondInverse(mark, outcome); ok {
-		to, outcome = inrewrite.MapURL(m.inverseForRest(second, mark), url)
+	if second := m.secondInverse(mark, outcome); second != nil {
+		to, outcome = inrewrite.MapURL(m.inverseForRest(*second, mark), url)
 	}
 	mayRemove := m.exchange.HidesUpstream && !isExempt && outcome != inspect.Explicit // see mapper_hidden.go
 	if mayRemove && (m.wouldShowUpstream(to, mark, outcome) || !isPublic && m.leadsElsewhere(url, to)) {
