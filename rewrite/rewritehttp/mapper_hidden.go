@@ -5,6 +5,7 @@ package rewritehttp
 
 import (
 	"cmp"
+	"strings"
 
 	"github.com/readdress/readdress/internal/inspect"
 	"github.com/readdress/readdress/internal/inspect/inrewrite"
@@ -34,22 +35,29 @@ func (m *mapper) wouldShowUpstream(url string, mark httpcopy.Mark, outcome inspe
 	return false
 }
 
-// leadsElsewhere reports whether the client would reach another page by to, which this place has made of the upstream's url.
-// That is so if an outer mount cannot map it, but would rewrite a request for it. If that mount adds /store to every
-// path, /login leads to /store/login, and is removed. If it only has a rule for another page, /login arrives, and stays.
-func (m *mapper) leadsElsewhere(url, to string) bool {
-	if !inrewrite.ShowsUpstream(m.inverse, url) {
+// leadsElsewhere reports whether a client who follows mapped would not reach the upstream's original URL. That is so
+// if an outer mount cannot map it, but would rewrite a request for it. If that mount adds /store to every path,
+// /login leads to /store/login, and is removed. If it only has a rule for another page, /login arrives, and stays.
+func (m *mapper) leadsElsewhere(original, mapped string) bool {
+	if !inrewrite.ShowsUpstream(m.inverse, original) {
 		return false
 	}
 	for mount := m.record.Mount().Earlier().Mount(); mount != nil; mount = mount.Earlier().Mount() {
 		var outcome inspect.Outcome
-		to, outcome = inrewrite.MapURL(inverseOfMount(mount, nil), to)
-		followed := rewrite.URL{Scheme: mount.Record.Before.Scheme, Host: mount.Record.Before.Host, Path: cmp.Or(pathOf(to), "/")}
-		before, _ := mount.Record.Program.Apply(rewrite.BeforeLocation, &followed, nil) // a refusal changes nothing
-		after, _ := mount.Record.Program.Apply(rewrite.AfterLocation, &followed, nil)
-		if !outcome.IsMapped() && before.Then(after).Changed()&rewrite.PathChanged != 0 {
+		mapped, outcome = inrewrite.MapURL(inverseOfMount(mount, nil), mapped)
+		if !outcome.IsMapped() && rewritesPath(&mount.Record, mapped) {
 			return true
 		}
 	}
 	return false
+}
+
+// rewritesPath reports whether a mount would change the path of a request for url. A refusal changes nothing.
+func rewritesPath(mount *httpcopy.Record, url string) bool {
+	url, _, _ = strings.Cut(url, "#")
+	_, query, _ := strings.Cut(url, "?")
+	u := rewrite.URL{Scheme: mount.Before.Scheme, Host: mount.Before.Host, Path: cmp.Or(pathOf(url), "/"), RawQuery: query}
+	first, _ := mount.Program.Apply(rewrite.BeforeLocation, &u, nil)
+	second, _ := mount.Program.Apply(rewrite.AfterLocation, &u, nil)
+	return first.Then(second).Changed()&rewrite.PathChanged != 0
 }

@@ -96,3 +96,14 @@ func TestARedirectThatAnOuterRuleWouldLeadElsewhereGets502(t *testing.T) {
 		}
 	}
 }
+
+func TestTheQueryCanLeadARedirectElsewhere(t *testing.T) {
+	outer := rules(rewrite.RewritePathTemplate("/go/{id}", "/store/{id}"), rewrite.RewriteURL("/login?next={page}", "/other/{page}"))
+	for location, want := range map[string]string{
+		"http://web/login?next=cart#top": "502",
+		"http://web/login#?next=cart":    "302 http://shop.example/login#?next=cart",
+	} {
+		proxy := newProxy("http://web", http.RedirectHandler(location, http.StatusFound).ServeHTTP)
+		assert.Equal(t, want, outcome(rewritehttp.Handler(outer, nil, rewritehttp.Handler(nil, nil, proxy)), read(t, "GET /go/7")))
+	}
+}
