@@ -35,10 +35,10 @@ type history struct {
 	sentHost string
 }
 
-// A stage is a hook, or else a base path that was put in front.
+// A stage is a hook, or else what has happened between two hooks: a base path was put in front, or a host was set.
 type stage struct {
-	hook *hookProgram
-	base string
+	hook       *hookProgram
+	base, host string
 }
 
 // hasPageRules reports whether h has changes other than those of prefixes. h may be nil.

@@ -22,14 +22,17 @@ func retraceHooks(legs []leg, sentPath string, catchesUp bool) *history {
 	h := &history{client: legs[0].Before}
 	u := h.client
 	for i, l := range legs {
-		// A leg without hooks has left the path alone. Between two others, a proxy may have added a base path.
-		hooks, ok := l.Result.hooks()
-		if !ok || len(hooks) > 0 && !h.addBase(u.Path, l.Before.Path) {
+		hooks, isKnown := l.Result.hooks()
+		if isKnown && len(hooks) == 0 { // the leg has left the path alone
+			continue
+		}
+		if !isKnown || !h.addBase(u.Path, l.Before.Path) { // a proxy between two legs may have added a base path
 			return nil
 		}
-		if len(hooks) > 0 {
-			u = l.Before
+		if l.Before.Host != u.Host {
+			h.stages = append(h.stages, stage{host: l.Before.Host})
 		}
+		u = l.Before
 		mayHaveRun := func(earlier *hookProgram) bool { return catchesUp && (i == 0 || l.Result.changed&earlier.bit != 0) }
 		for _, hook := range hooks {
 			h.catchUp(hook, mayHaveRun, &u)

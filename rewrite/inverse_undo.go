@@ -66,7 +66,7 @@ func (h *history) arrives(path, query, goalPath, goalQuery string) bool {
 	hasHostRules := false
 	for _, s := range h.stages {
 		if s.hook == nil {
-			u.Path = s.base + u.Path
+			u.Host, u.Path = cmp.Or(s.host, u.Host), s.base+u.Path
 			continue
 		}
 		_, err := s.hook.program.Apply(s.hook.name(), &u, nil)

@@ -87,3 +87,20 @@ func TestALinkThatHasLostItsOriginKeepsOnePrefix(t *testing.T) {
 	}
 	assert.Equal(t, "</shop/a>; rel=x", responseHeader(rewritehttp.Mount("/shop", proxy, "Link"), read(t, "GET /shop/cart")).Get("Link"))
 }
+
+func TestAHostThatAnEarlierProgramHasSetKeepsNoPathFromBeingMapped(t *testing.T) {
+	paths := rules(
+		rewrite.TrimPathPrefix("/shop"),
+		rewrite.RewritePathTemplate("/items/{id}", "/p/{id}.html"),
+		rewrite.RewriteURL("internal.example/pay", "pay.example/pay"),
+	)
+	for location, want := range map[string]string{
+		"/login": "302 /shop/login",
+		"/pay":   "302 /pay", // /shop/pay would lead to another host
+	} {
+		proxy := newProxy("http://web", http.RedirectHandler(location, http.StatusFound).ServeHTTP)
+		inner := rewritehttp.Middleware(paths, rewrite.AfterLocation, nil, proxy)
+		handler := rewritehttp.Handler(rules(rewrite.SetHost("internal.example")), nil, inner)
+		assert.Equal(t, want, outcome(handler, read(t, "GET /shop/items/7")))
+	}
+}
