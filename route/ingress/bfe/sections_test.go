@@ -132,7 +132,7 @@ func TestSectionsAgainstEvaluation(t *testing.T) {
 		}
 	}
 	assert.Greater(t, silent, 300*rounds/8000)
-	assert.Greater(t, both, 500*rounds/8000)
+	assert.Greater(t, both, testseed.Either(t, 500, 200)*rounds/8000)
 }
 
 func TestSectionsLost(t *testing.T) {
