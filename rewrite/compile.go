@@ -69,7 +69,7 @@ func (p *preparer) compile(rules []Rule) (*Program, error) {
 	for _, h := range Hooks() {
 		hook := &prog.hooks[h.index()]
 		hook.program, hook.allowedHosts, hook.maxLength = prog, p.allowedHosts, prog.MaxLength()
-		hook.alone.hook, hook.bit = hook, firstHookBit<<h.index()
+		hook.alone.hook, hook.name = hook, h
 		n := 0
 		for n < len(steps) && rules[steps[n].rule].Hook == h {
 			n++

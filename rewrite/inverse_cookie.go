@@ -190,13 +190,13 @@ func (v *Inverse) derivedCookiePath(path string) (to splitText, ok bool) {
 	if h := v.history; h.hasPageRules() {
 		removed, inserted = h.prefixes(true)
 		_, isForAllPages := cutSegments(inserted, strings.TrimSuffix(path, "/"))
-		if !isForAllPages || h.isForTrees() {
+		if !isForAllPages || h.hasOnlyTreeRules() {
 			if to[0], ok = h.undoCookiePath(path); ok {
 				return to, true
 			}
 		}
 		// Without a removed prefix, a page rule is often a short link into an application that another route serves.
-		if removed == "" && !(isForAllPages && h.passesAllOthers()) {
+		if removed == "" && !(isForAllPages && h.leavesOtherPathsAlone()) {
 			return splitText{}, false
 		}
 	}

@@ -10,10 +10,10 @@ package rewrite
 //	/items/{id} to /p/{id}.html   /p/7.html              2. /items/8
 //	add /v2                       /v2/p/7.html           1. /p/8.html, from the Location /v2/p/8.html
 //
-// The Location /v2/login does not fit the template, so it "passes" that change, and becomes /shop/login.
+// The Location /v2/login does not fit the template, so it "passes" that change, which means skips it, and becomes /shop/login.
 //
-// This file has the list and the questions about it. inverse_template.go defines a change and a "page rule",
-// inverse_replay.go makes the list, and inverse_undo.go maps a path with it.
+// A "page rule" is any change other than a replaced prefix, such as the template here. This file has the list and the
+// questions about it. inverse_replay.go makes the list, and inverse_undo.go maps a path with it.
 
 import (
 	"slices"
@@ -51,8 +51,9 @@ func (h *history) isOpaque() bool {
 	return h != nil && slices.ContainsFunc(h.changes, func(c pathChange) bool { return c.isOpaque })
 }
 
-// passesAllOthers reports whether each page rule is a RewriteURL that keeps the upstream.
-func (h *history) passesAllOthers() bool {
+// leavesOtherPathsAlone reports whether each page rule is a RewriteURL that keeps the upstream. Then the
+// same backend serves all other pages, and a cookie for all of them is safe to map.
+func (h *history) leavesOtherPathsAlone() bool {
 	return !slices.ContainsFunc(h.changes, func(c pathChange) bool {
 		return c.isPageRule() && (!c.passesOthers || c.url != nil && c.url.sub.url.toHost != nil)
 	})
@@ -62,18 +63,18 @@ func (h *history) passesAllOthers() bool {
 // the example. An expression such as ^/shop/(.+) counts only for cookies, since a link to /shop/ would miss it.
 func (h *history) prefixes(isForCookies bool) (removed, inserted string) {
 	for _, c := range h.changes {
-		inserted = c.extend(inserted, isForCookies)
+		inserted = c.prefixAfter(inserted, isForCookies)
 	}
 	for _, c := range slices.Backward(h.changes) {
-		removed = c.reversed().extend(removed, isForCookies) // what was removed is what the reversed changes insert
+		removed = c.reversed().prefixAfter(removed, isForCookies) // what was removed is what the reversed changes insert
 	}
 	return removed, inserted
 }
 
-// extend returns the prefix that the changes up to c have inserted, given that of those before it. /v2 and then
+// prefixAfter returns the prefix that the changes up to c have inserted, given that of those before it. /v2 and then
 // adding /eu give /eu/v2.
-func (c pathChange) extend(prefix string, isForCookies bool) string {
-	if c.movesPrefix && isForCookies {
+func (c pathChange) prefixAfter(prefix string, isForCookies bool) string {
+	if c.movesPrefix && isForCookies { // read the expression as a replaced prefix; c is a copy
 		c.removed, c.inserted = c.from.prefixBefore(c.capturedPrefix), c.to.prefixBefore(c.capturedPrefix)
 	} else if c.isPageRule() { // the prefix counts only if the rule has left it in place
 		if _, isKept := cutSegments(c.after, prefix); !isKept {
@@ -84,10 +85,10 @@ func (c pathChange) extend(prefix string, isForCookies bool) string {
 	if n := len(c.removed); n <= len(prefix) && equalFoldASCII(prefix[:n], c.removed) { // LowerPath may have come between
 		return c.inserted + prefix[n:]
 	}
-	return c.inserted
+	return c.inserted // c has removed all that was inserted before it
 }
 
-// prefixBefore returns the literal segments of a template without a final text, such as /v2 for /v2/api/{rest...} and api/.
+// prefixBefore returns the literal start of p without the suffix text. For /v2/api/{rest...} and "api/", that is /v2.
 func (p *pathPattern) prefixBefore(text string) string {
 	prefix := strings.TrimSuffix(p.parts[0].Text, text)
 	if !strings.HasSuffix(prefix, "/") && !strings.HasPrefix(text, "/") { // that would cut a segment
@@ -96,15 +97,15 @@ func (p *pathPattern) prefixBefore(text string) string {
 	return strings.TrimSuffix(prefix, "/")
 }
 
-// isForTrees reports whether each page rule is a template for a whole tree of pages.
-func (h *history) isForTrees() bool {
+// hasOnlyTreeRules reports whether each page rule is a template for a whole tree of pages.
+func (h *history) hasOnlyTreeRules() bool {
 	return !slices.ContainsFunc(h.changes, func(c pathChange) bool { return c.isPageRule() && !c.hasRest() })
 }
 
 // mapsTree reports whether the page rules lead from a public path to root and to all below it.
 func (h *history) mapsTree(root string) bool {
 	path, query, ok := h.mapTarget(root, "")
-	return ok && h.isForTrees() && h.arrives(path, query, root, "")
+	return ok && h.hasOnlyTreeRules() && h.arrives(path, query, root, "")
 }
 
 // reversed returns changes whose undo maps the client's paths to the upstream's, as Inverse.Destination needs.

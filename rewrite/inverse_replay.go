@@ -4,6 +4,9 @@ package rewrite
 //
 // Apply does not keep that list, since few responses need it. retrace runs the hooks of the Result again, with
 // the interpreter of Explain. Nothing is mapped unless that ends in the upstream's path.
+//
+// A Result lists only the hooks that have changed the path. For one that has changed only the host or the query, which
+// a later RewriteURL may match, it has no more than a bit; see resultWithoutPath.
 
 import (
 	"slices"
@@ -15,10 +18,10 @@ func retrace(legs []leg, sentPath string) *history {
 	if h := retraceHooks(legs, sentPath, true); h != nil {
 		return h
 	}
-	return retraceHooks(legs, sentPath, false) // a request that has changed its route has skipped the new one's earlier hooks
+	return retraceHooks(legs, sentPath, false) // after a change of route, the new route's earlier hooks have not run
 }
 
-func retraceHooks(legs []leg, sentPath string, catchesUp bool) *history {
+func retraceHooks(legs []leg, sentPath string, withEarlier bool) *history {
 	h := &history{client: legs[0].Before}
 	u := h.client
 	for i, l := range legs {
@@ -33,9 +36,10 @@ func retraceHooks(legs []leg, sentPath string, catchesUp bool) *history {
 			h.stages = append(h.stages, stage{host: l.Before.Host})
 		}
 		u = l.Before
-		mayHaveRun := func(earlier *hookProgram) bool { return catchesUp && (i == 0 || l.Result.changed&earlier.bit != 0) }
+		// The first leg begins with the client's URL, so any hook may have run. A later one begins after those of earlier legs.
+		mayHaveRun := func(e *hookProgram) bool { return withEarlier && (i == 0 || l.Result.changed&e.bit() != 0) }
 		for _, hook := range hooks {
-			h.catchUp(hook, mayHaveRun, &u)
+			h.runEarlierHooks(hook, mayHaveRun, &u)
 			if !h.replay(hook, &u) {
 				return nil
 			}
@@ -58,27 +62,22 @@ func (h *history) addBase(before, after string) bool {
 	return ok
 }
 
-// catchUp runs the hooks before hook in its program that have changed only the host or query, which a RewriteURL may match.
-// The first leg begins with the client's own URL, so it tries them all. The input of a later leg already has the
-// effect of earlier legs, so it runs only those whose bit is in its Result; see resultWithoutPath.
-func (h *history) catchUp(hook *hookProgram, mayHaveRun func(*hookProgram) bool, u *URL) {
-	for _, name := range Hooks() {
-		earlier := stage{hook: &hook.program.hooks[name.index()]}
-		if earlier.hook == hook {
-			return
-		}
+// runEarlierHooks runs those hooks before hook in its program that may have run, and change only the host or the query.
+func (h *history) runEarlierHooks(hook *hookProgram, mayHaveRun func(*hookProgram) bool, u *URL) {
+	for i := range hook.name.index() {
+		earlier := stage{hook: &hook.program.hooks[i]}
 		if !mayHaveRun(earlier.hook) || earlier.hook.touches == 0 || slices.Contains(h.stages, earlier) {
 			continue
 		}
 		after := *u
-		result, err := hook.program.Apply(name, &after, nil)
-		if err == nil && result.hook == nil {
+		result, err := hook.program.Apply(earlier.hook.name, &after, nil)
+		if err == nil && result.hook == nil { // it has left the path alone
 			*u, h.stages = after, append(h.stages, earlier)
 		}
 	}
 }
 
-// replay runs a hook on u, and records its changes to the path. It reports false if the hook refuses u.
+// replay runs a hook on u, and records its changes to the path. It reports false if the hook makes none, or refuses u.
 func (h *history) replay(hook *hookProgram, u *URL) bool {
 	type match struct {
 		step          *step
@@ -94,7 +93,8 @@ func (h *history) replay(hook *hookProgram, u *URL) bool {
 			return false
 		}
 		if matched && s.touches()&PathChanged != 0 {
-			matches, e.spelled = append(matches, match{s, before, e.draft()}), e.spelled.Plus(s.spelled())
+			matches = append(matches, match{s, before, e.draft()})
+			e.spelled = e.spelled.Plus(s.spelled()) // checkResult allows the dots that a rule itself has written
 		}
 		hasEnded = matched && s.last
 	}
@@ -152,5 +152,5 @@ func (s *step) cutFrom(before, after string) int {
 	case !strings.HasSuffix(before, after): // nothing is left, so the slash is new
 		return len(before)
 	}
-	return len(before) - len(after)
+	return len(before) - len(after) // StripPathSegments and HostFromPathPrefix leave a suffix of before
 }

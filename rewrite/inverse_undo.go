@@ -27,7 +27,7 @@ func (h *history) mapTarget(path, query string) (newPath, newQuery string, ok bo
 	return newPath, newQuery, true
 }
 
-// undo is mapTarget for one spelling of a path. The path passes any change that cannot be undone. Whether the rule
+// undo is mapTarget for one spelling of a path. The path skips any change that cannot be undone. Whether the rule
 // would really leave it alone, and no other rule take it then, is checked in the end by running them all.
 func (h *history) undo(written, writtenQuery string) (path, query string, ok bool) {
 	written = cmp.Or(written, "/")
@@ -35,30 +35,30 @@ func (h *history) undo(written, writtenQuery string) (path, query string, ok boo
 		return "", "", false
 	}
 	path, query = written, writtenQuery
-	hasPassed, hasPassedPrefix := false, false
+	hasSkipped, hasSkippedPrefix := false, false
 	for _, c := range slices.Backward(h.changes) {
 		if undone, undoneQuery := c.undo(path, query); undone != "" {
 			path, query = undone, undoneQuery
 		} else {
-			hasPassed, hasPassedPrefix = true, hasPassedPrefix || !c.isPageRule()
+			hasSkipped, hasSkippedPrefix = true, hasSkippedPrefix || !c.isPageRule()
 		}
 	}
 	// A rule that replaces /shop with /v2 is often reached only below /shop, so /login would lead to another route.
-	mayLeaveRoute := hasPassedPrefix && path == written
-	if mayLeaveRoute || hasPassed && !h.arrives(path, query, written, writtenQuery) {
+	mayLeaveRoute := hasSkippedPrefix && path == written
+	if mayLeaveRoute || hasSkipped && !h.arrives(path, query, written, writtenQuery) {
 		return "", "", false
 	}
 	return path, query, hasPlainSegments(path) // for /{id}.json, the path /...json gives id ".."
 }
 
-// needsPassing reports whether a path has to pass a change, which is what a history without stages cannot do.
+// needsPassing reports whether a path that mapTarget accepts has skipped a change. Without stages, arrives refuses those.
 func (h *history) needsPassing(path, query string) bool {
 	_, _, ok := (&history{changes: h.changes}).mapTarget(path, query)
 	return !ok
 }
 
-// arrives reports whether the stages turn a client's path and query into the goal, for the same upstream.
-func (h *history) arrives(path, query, goalPath, goalQuery string) bool {
+// arrives reports whether the stages turn a client's path and query into the upstream's, and keep its host.
+func (h *history) arrives(path, query, upstreamPath, upstreamQuery string) bool {
 	u := URL{Scheme: h.client.Scheme, Host: h.client.Host, Path: asItArrives(path), RawQuery: query}
 	if len(h.stages) == 0 || !escape.HasValidEscapes(u.Path) {
 		return false
@@ -69,17 +69,12 @@ func (h *history) arrives(path, query, goalPath, goalQuery string) bool {
 			u.Host, u.Path = cmp.Or(s.host, u.Host), s.base+u.Path
 			continue
 		}
-		_, err := s.hook.program.Apply(s.hook.name(), &u, nil)
+		_, err := s.hook.program.Apply(s.hook.name, &u, nil)
 		if err != nil {
 			return false
 		}
 		hasHostRules = hasHostRules || s.hook.touches&HostChanged != 0
 	}
 	keepsHost := !hasHostRules || equalFoldASCII(u.Host, h.sentHost)
-	return keepsHost && samePath(u.Path, goalPath) && keepsPairs(u.RawQuery, goalQuery)
-}
-
-func (hook *hookProgram) name() Hook {
-	names := Hooks()
-	return names[slices.IndexFunc(names[:], func(name Hook) bool { return &hook.program.hooks[name.index()] == hook })]
+	return keepsHost && samePath(u.Path, upstreamPath) && keepsPairs(u.RawQuery, upstreamQuery)
 }

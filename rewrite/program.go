@@ -40,7 +40,7 @@ type hookProgram struct {
 	program          *Program // the program that it belongs to
 	alone            trail    // for Result.Then
 	touches          Changes
-	bit              Changes         // see resultWithoutPath
+	name             Hook
 	needsMachine     bool            // the walk in Apply cannot run it
 	leadingList      bool            // see hasLeadingList
 	listsExpressions bool            // otherwise its budget covers one search of each on an ordinary path

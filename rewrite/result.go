@@ -103,13 +103,15 @@ func (hook *hookProgram) result(changed Changes, isRebuilt bool, cut, put int) R
 // that they have set, so an Inverse has to know of them. A bit names the hook, because a Result holds only two without allocating.
 func (hook *hookProgram) resultWithoutPath(changed Changes) Result {
 	if changed != 0 {
-		changed |= hook.bit
+		changed |= hook.bit()
 	}
 	return Result{changed: changed}
 }
 
 // firstHookBit is the lowest bit of Result.changed that names a hook.
 const firstHookBit = QueryChanged << 1
+
+func (hook *hookProgram) bit() Changes { return firstHookBit << hook.name.index() }
 
 // Changed returns the components whose bytes changed.
 func (r Result) Changed() Changes { return r.changed & (firstHookBit - 1) }

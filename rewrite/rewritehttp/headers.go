@@ -147,7 +147,7 @@ func MapHeader(h http.Header, inverse func() rewrite.Inverse, more ...string) {
 type mappedHeader struct {
 	name      string              // canonical
 	kind      rewrite.MappingKind // the part of an Inverse that maps its paths
-	isPassive bool                // only some of its URLs are mapped, as mapper.isDue says
+	isPassive bool                // only some of its URLs are mapped, as mapper.mapsPassive says
 }
 
 // headerNamed returns the header with a canonical name.
@@ -204,7 +204,7 @@ func (l headerList) anyIsDue(header http.Header, marks markReader, goal httpcopy
 			if h.name != "Link" {
 				mark = marks.of(h.name, value)
 			}
-			mayBeDue := !h.isPassive || h.name != "Link" || strings.Contains(value, "//") || pageRelation(value) != ""
+			mayBeDue := !h.isPassive || h.name != "Link" || strings.Contains(value, "//") || pagingRelation(value) != ""
 			if mayBeDue && max(mark.Path, mark.Origin) > goal {
 				return true
 			}

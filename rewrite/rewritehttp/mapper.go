@@ -3,10 +3,10 @@ package rewritehttp
 // Nested handlers all map the same response back, and keep this invariant: each rewrite between a value's writer and the
 // client is undone on it once, the innermost first.
 //
-// Take Mount("/shop", Mount("/en", proxy)), where the backend redirects to /login. Three "places" see that Location.
-// Each has an Inverse that undoes the rewrites from there outwards, up to and including that of the nearest mount (a
-// Handler or Mount). The number of rewrites that are left then is the place's goal. A place maps a value unless its
-// mark says that it has reached that level, and then marks the result:
+// Take Mount("/shop", Mount("/en", proxy)), where the backend redirects to /login. A "place" is code that maps a response,
+// and here three of them see that Location. Each undoes the rewrites from there outwards, up to and including that of the
+// nearest mount (a Handler or Mount). A value's "level" is the number of rewrites that are still to be undone on it, and a
+// place's "goal" is the level that it leads to. A place maps a value that is above its goal, and marks it with its new level:
 //
 //	place                        goal   finds                makes
 //	the proxy's ModifyResponse   1      /login, unmarked     /en/login, level 1
@@ -15,9 +15,6 @@ package rewritehttp
 //
 // A value has one level for its path, and one for its origin, which is the scheme and host, or a cookie's Domain.
 // Whoever wants one of them left alone, as Public and Inverse.Without do, gives it the level 0 at once.
-//
-// This file has what all kinds of values share. The others are mapper_url.go, mapper_cookie.go and mapper_link.go for each
-// kind, mapper_hidden.go for the URLs that have to be removed, and mapper_marks.go for finding a value's mark.
 
 import (
 	"github.com/readdress/readdress/internal/inspect"
@@ -26,7 +23,6 @@ import (
 	"github.com/readdress/readdress/rewrite"
 )
 
-// A place is where a response is mapped.
 type place uint8
 
 const (
@@ -58,8 +54,8 @@ func newMapper(inverse rewrite.Inverse, at place) mapper {
 	switch {
 	case at == inProxy:
 		x.HidesUpstream = true
-	case at == inMapHeader && record != nil && !x.InProcess: // a proxy has called MapHeader, which cannot send a 502, and so hides no upstream
-		at = inProxy
+	case at == inMapHeader && record != nil && !x.InProcess:
+		at = inProxy // it maps as ModifyResponse does, but removes no URL, because it cannot send a 502
 	}
 	m := mapper{inverse: inverse, exchange: x, record: record, place: at, goal: record.Goal()}
 	m.omitsCookiePaths, m.omitsCookieDomains = inrewrite.Omits(inverse, rewrite.MapCookiePath), inrewrite.Omits(inverse, rewrite.MapCookieDomain)
@@ -69,34 +65,37 @@ func newMapper(inverse rewrite.Inverse, at place) mapper {
 	return m
 }
 
-// secondInverse returns the Inverse to try if the place's own has not mapped a path, or nil. It undoes nothing but the
+// fallbackInverse returns the Inverse to try if the place's own has not mapped a path, or nil. It undoes nothing but the
 // rewrite of the nearest mount, say /shop, and so turns /login into /shop/login.
-func (m *mapper) secondInverse(mark httpcopy.Mark, outcome inspect.Outcome) *rewrite.Inverse {
+func (m *mapper) fallbackInverse(mark httpcopy.Mark, outcome inspect.Outcome) *rewrite.Inverse {
 	mount := m.record.Mount()
-	if outcome.IsMapped() || mark.Path <= m.goal || mount == nil {
+	if outcome.IsMapped() || m.isDone(mark.Path) || mount == nil {
 		return nil
 	}
 	hop := mount.Hop()
 	switch {
-	// A Forward rule that cannot be undone, such as SetPath, may be for this backend alone, so the prefix is still due.
+	// A Forward rule such as SetPath cannot be undone, but the mount's prefix can still be put back.
 	case m.place == inProxy && outcome == inspect.Blocked && m.isDirectlyBehindMount():
 		return new(inverseOfMount(mount, hop))
-	// The value lies outside the target's base path, such as /v2, so it is from this process, as from an ErrorHandler.
+	// A backend's paths begin with its base path, such as /v2. This one does not, so a local handler has written it.
 	case m.place == inMount && hop != nil && hop.HasBase():
 		return new(inverseOfMount(mount, nil))
 	}
 	return nil
 }
 
+// isDone reports whether an earlier place has already done to a path or an origin what this one would.
+func (m *mapper) isDone(level httpcopy.Level) bool { return level <= m.goal }
+
 // levelAfter returns the new level of a path or origin. isKept says that this place has been told to leave it alone.
+// The result of a user's Mapping, such as /enter, is final only if this is the first place to map the value, and no
+// Middleware lies between it and its mount. Otherwise it is a path inside the mount, which makes /shop/enter of it.
 func (m *mapper) levelAfter(level httpcopy.Level, outcome inspect.Outcome, isKept bool) httpcopy.Level {
-	// In Mount("/shop", proxy), a Mapping to /enter gives the client /enter. With a Middleware between the two, or on
-	// a value that had reached this level before, it is written for the inside of the mount, and gives /shop/enter.
-	isForClient := level > m.goal && m.isDirectlyBehindMount()
-	switch {
-	case outcome == inspect.Explicit && !isKept && !isForClient:
-		return httpcopy.Unmapped // so that the mount maps it
-	case outcome.IsMapped(), m.place == inProxy && m.isDirectlyBehindMount(): // the mount knows no more than its proxy
+	isFinal := isKept || !m.isDone(level) && m.isDirectlyBehindMount()
+	if outcome == inspect.Explicit && !isFinal {
+		return httpcopy.Unmapped
+	}
+	if outcome.IsMapped() || m.place == inProxy && m.isDirectlyBehindMount() { // where a proxy fails, its mount would too
 		return min(level, m.goal)
 	}
 	return level

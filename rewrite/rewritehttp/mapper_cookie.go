@@ -26,21 +26,21 @@ func (m *mapper) mapCookie(value string) (_ string, isOfBackend bool) {
 	if m.omitsCookieDomains {
 		mark.Origin = httpcopy.Finished
 	}
-	if mark.Path <= m.goal {
+	if m.isDone(mark.Path) {
 		v = v.Without(rewrite.MapCookiePath)
 	}
-	if mark.Origin <= m.goal {
+	if m.isDone(mark.Origin) {
 		v = v.Without(rewrite.MapCookieDomain)
 	}
 
 	to, outcome := inrewrite.MapCookie(v, value)
-	if second := m.secondInverse(mark, outcome); second != nil {
-		to, outcome = inrewrite.MapCookie(second.Without(rewrite.MapCookieDomain), to)
+	if fallback := m.fallbackInverse(mark, outcome); fallback != nil {
+		to, outcome = inrewrite.MapCookie(fallback.Without(rewrite.MapCookieDomain), to) // the first try has mapped the Domain
 	}
-	isOfBackend = mark.IsOfBackend || m.exchange.HidesUpstream
+	isOfBackend = mark.IsOfBackend || m.exchange.HidesUpstream // which is set where a proxy reads the backend's own header
 	mapped := httpcopy.Mark{
 		Path:        m.levelAfter(mark.Path, outcome, keepsPath),
-		Origin:      min(mark.Origin, m.goal),
+		Origin:      min(mark.Origin, m.goal), // a Domain is done whatever has become of the Path
 		IsOfBackend: isOfBackend,
 	}
 	m.note(header, value, to, mapped, outcome)
@@ -50,10 +50,10 @@ func (m *mapper) mapCookie(value string) (_ string, isOfBackend bool) {
 // hasSeveralPaths reports whether some cookies differ in their Path, without which deletesAnother finds nothing.
 func hasSeveralPaths(cookies []string) bool {
 	first := inrewrite.CookieOf(cookies[0]).Path
-	_, usual, _ := strings.Cut(cookies[0], ";")
+	_, firstAttributes, _ := strings.Cut(cookies[0], ";")
 	return slices.ContainsFunc(cookies[1:], func(cookie string) bool {
 		_, attributes, _ := strings.Cut(cookie, ";") // which are often the same, and then need not be read
-		return attributes != usual && inrewrite.CookieOf(cookie).Path != first
+		return attributes != firstAttributes && inrewrite.CookieOf(cookie).Path != first
 	})
 }
 
@@ -77,7 +77,7 @@ func isDeletion(value string) bool {
 	// Browsers also accept dates that package http does not, such as "Thursday, 01-Jan-70 00:00:01 GMT".
 	_, date, _ := strings.Cut(strings.ReplaceAll(c.RawExpires, "-", " "), " ")
 	for _, layout := range []string{"2 Jan 2006 15:04:05 MST", "2 Jan 06 15:04:05 MST"} {
-		if t, err := time.Parse(layout, date); err == nil && !strings.Contains(date, " 69 ") { // which is 2069 to a browser
+		if t, err := time.Parse(layout, date); err == nil && !strings.Contains(date, " 69 ") { // Go reads 69 as 1969, but browsers as 2069
 			c.Expires = t
 		}
 	}

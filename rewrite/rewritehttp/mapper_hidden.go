@@ -18,19 +18,19 @@ import (
 // left. A URL can have that address even after it has been mapped here, if an outer rule has made it the request's Host.
 func (m *mapper) wouldShowUpstream(url string, mark httpcopy.Mark, outcome inspect.Outcome) bool {
 	mount := m.record.Mount()
-	// The nearest mount tries only what a Middleware has kept from being mapped here. All outer ones map in any case.
-	isDueAtMount := !outcome.IsMapped() && !m.isDirectlyBehindMount()
+	// The nearest mount maps the URL only if this place could not, and a Middleware lies between the two. All outer ones do.
+	mountWillMap := !outcome.IsMapped() && !m.isDirectlyBehindMount()
 	for inrewrite.ShowsUpstream(m.inverse, url) {
 		if mount == nil {
 			return true
 		}
-		if isDueAtMount {
-			url, _ = inrewrite.MapURL(m.inverseForRest(inverseOfMount(mount, mount.Hop()), mark), url)
+		if mountWillMap {
+			url, _ = inrewrite.MapURL(m.withoutDoneParts(inverseOfMount(mount, mount.Hop()), mark), url)
 		}
 		if earlier := mount.Earlier(); earlier != nil && !earlier.IsOfMount() && earlier.Client().Host != mount.Record.Before.Host {
-			return false // a Middleware has set that Host, and a writer that this place cannot see may undo that
+			return false // a Middleware has changed the Host, and its writer may map the URL, so keep it
 		}
-		mount, isDueAtMount = mount.Earlier().Mount(), true
+		mount, mountWillMap = mount.Earlier().Mount(), true
 	}
 	return false
 }

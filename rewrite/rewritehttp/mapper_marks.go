@@ -3,12 +3,12 @@ package rewritehttp
 // Finding the marks that earlier places have left. mapper.go explains those words.
 //
 // A place usually finds the same values in the same order as the one before it, and so reads that one's list from its start.
-// If a middleware has changed a value in between, such as /shop/login or the cookie id, there are three tries:
+// A middleware may have changed a value in between. Its mark is then looked up by three keys, in this order:
 //
-//	by its          finds it even after
-//	identity        a change of the query or the fragment, or of the cookie's value, as by signing it
-//	path alone      a change of the scheme or the host, as from http to https
-//	segments        a change to /shop/signin, or a new name for the cookie
+//	key          still matches after
+//	identity     a change of a URL's query or fragment, or of a cookie's value, as by signing it
+//	path alone   a change of the scheme or the host, as from http to https
+//	segments     a change from /shop/login to /shop/signin, or a new name for the cookie
 //
 // The last two know only the level of the path.
 
@@ -20,7 +20,7 @@ import (
 )
 
 type markKey struct {
-	by                  string // one of the three tries
+	by                  string // which of the three keys it is
 	header, cookie, url string
 }
 
@@ -49,7 +49,7 @@ func (r *markReader) of(header, value string) httpcopy.Mark {
 	return r.search(header, value)
 }
 
-// identify returns the key for the first try, and the value's path.
+// identify returns the key "identity", and the value's path.
 func identify(header, value string) (_ markKey, path string) {
 	if header != "Set-Cookie" {
 		return markKey{"identity", header, "", withoutTail(value)}, pathOf(value)
@@ -69,15 +69,17 @@ func (r *markReader) index(list *httpcopy.MarkList) {
 		if _, isKnown := r.marks[key]; !isKnown || result.Mark != httpcopy.Unmarked { // of two equal links, the mapped one decides
 			r.marks[key] = result.Mark
 		}
-		if path == original { // a value of the middleware's own may have that path too
+		if path == original { // an unchanged path cannot tell this value from one that a middleware has added
 			continue
 		}
 		ofPath := httpcopy.Mark{Path: result.Path, Origin: httpcopy.Unmapped}
 		if result.Header != "Set-Cookie" {
 			r.marks[markKey{"path alone", result.Header, "", path}] = ofPath
 		}
-		if segments := givenSegments(original, path, list.Prefix); result.IsDerived {
-			r.marks[markKey{"segments", result.Header, "", segments}], r.longest = ofPath, max(r.longest, len(segments))
+		if result.IsDerived {
+			segments := addedSegments(original, path, list.Prefix)
+			r.marks[markKey{"segments", result.Header, "", segments}] = ofPath
+			r.longest = max(r.longest, len(segments))
 		}
 	}
 }
@@ -99,9 +101,9 @@ func (r *markReader) search(header, value string) httpcopy.Mark {
 	return mark
 }
 
-// givenSegments returns the fewest whole segments at the start of mapped that include the prefix, and with which original
+// addedSegments returns the fewest whole segments at the start of mapped that include the prefix, and with which original
 // does not begin. That is /docs if /a has become /docs/a, but /docs/docs if /docs/a has become /docs/docs/a.
-func givenSegments(original, mapped, prefix string) string {
+func addedSegments(original, mapped, prefix string) string {
 	end, folder := 0, original+"/"
 	for end < min(len(mapped), len(folder)) && mapped[end] == folder[end] {
 		end++

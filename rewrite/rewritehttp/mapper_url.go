@@ -19,32 +19,32 @@ func (m *mapper) mapURL(header, written string, mark httpcopy.Mark) string {
 	if url != written { // it has got the client's own host, which must not be mapped again
 		mark.Origin = httpcopy.Finished
 	}
-	isExempt := inrewrite.Omits(m.inverse, rewrite.MapLocation) || m.leadsBack(url)
-	isPublic := httpcopy.Kinds(m.exchange.Public).Has(rewrite.MapLocation)
+	keepsWholeURL := inrewrite.Omits(m.inverse, rewrite.MapLocation) || m.isOwnReferer(url)
+	isPathPublic := httpcopy.Kinds(m.exchange.Public).Has(rewrite.MapLocation)
 	switch {
-	case isExempt:
+	case keepsWholeURL:
 		mark = httpcopy.Mark{Path: httpcopy.Finished, Origin: httpcopy.Finished}
-	case isPublic:
+	case isPathPublic:
 		mark.Path = httpcopy.Finished
 	}
 
-	to, outcome := inrewrite.MapURL(m.inverseForRest(m.inverse, mark), url)
-	if second := m.secondInverse(mark, outcome); second != nil {
-		to, outcome = inrewrite.MapURL(m.inverseForRest(*second, mark), url)
+	to, outcome := inrewrite.MapURL(m.withoutDoneParts(m.inverse, mark), url)
+	if fallback := m.fallbackInverse(mark, outcome); fallback != nil {
+		to, outcome = inrewrite.MapURL(m.withoutDoneParts(*fallback, mark), url)
 	}
-	mayRemove := m.exchange.HidesUpstream && !isExempt && outcome != inspect.Explicit // see mapper_hidden.go
-	if mayRemove && (m.wouldShowUpstream(to, mark, outcome) || !isPublic && m.leadsElsewhere(url, to)) {
+	mayRemove := m.exchange.HidesUpstream && !keepsWholeURL && outcome != inspect.Explicit // see mapper_hidden.go
+	if mayRemove && (m.wouldShowUpstream(to, mark, outcome) || (!isPathPublic && m.leadsElsewhere(url, to))) {
 		return ""
 	}
-	isKept := isExempt || isPublic
+	isKept := keepsWholeURL || isPathPublic
 	mark = httpcopy.Mark{Path: m.levelAfter(mark.Path, outcome, isKept), Origin: m.levelAfter(mark.Origin, outcome, isKept)}
 	m.note(header, url, to, mark, outcome)
 	return to
 }
 
-// inverseForRest returns the variant of v that maps what the mark has left. Explicit mappings apply in any case.
-func (m *mapper) inverseForRest(v rewrite.Inverse, mark httpcopy.Mark) rewrite.Inverse {
-	switch isPathDone, isOriginDone := mark.Path <= m.goal, mark.Origin <= m.goal; {
+// withoutDoneParts returns a variant of v that leaves a path or origin alone if it is done. A user's Mappings still apply.
+func (m *mapper) withoutDoneParts(v rewrite.Inverse, mark httpcopy.Mark) rewrite.Inverse {
+	switch isPathDone, isOriginDone := m.isDone(mark.Path), m.isDone(mark.Origin); {
 	case isPathDone && isOriginDone:
 		return v.Without(rewrite.MapLocation)
 	case isPathDone:
@@ -55,15 +55,15 @@ func (m *mapper) inverseForRest(v rewrite.Inverse, mark httpcopy.Mark) rewrite.I
 	return v
 }
 
-// leadsBack reports whether url is the request's Referer and one of the client's own URLs, as when a handler sends
+// isOwnReferer reports whether url is the request's Referer and one of the client's own URLs, as when a handler sends
 // the client back to its last page. A URL with a host may differ in its query and fragment.
-func (m *mapper) leadsBack(url string) bool {
+func (m *mapper) isOwnReferer(url string) bool {
 	page := withoutTail(url)
 	isSamePage := page == withoutTail(m.exchange.Referer) && strings.Contains(page, "://")
 	if url != m.exchange.Referer && !isSamePage {
 		return false
 	}
-	if m.record == nil { // the gateway passes only a Referer that counts
+	if m.record == nil { // that is the gateway, which has checked that the Referer is the client's own URL
 		return true
 	}
 	return liesBelow(url, prefixOf(m.record)) || httpedit.SharesFirstSegment(url, m.record.First().Before.Path)

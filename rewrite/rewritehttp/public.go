@@ -109,7 +109,7 @@ func (x *publicExchange) finish(w *ResponseWriter) {
 			}
 			if isPublic && !slices.Contains(x.outer[name], value) {
 				inrewrite.EditURLs(name, value, func(part, relations string) string {
-					result := httpcopy.Marked{Header: name + pageRelation(relations), From: part, To: part}
+					result := httpcopy.Marked{Header: name + pagingRelation(relations), From: part, To: part}
 					result.Mark = marks.of(result.Header, part)
 					result.Path = httpcopy.Finished
 					results = append(results, result)
