@@ -10,7 +10,7 @@ package rewrite
 //	/items/{id} to /p/{id}.html   /p/7.html              2. /items/8
 //	add /v2                       /v2/p/7.html           1. /p/8.html, from the Location /v2/p/8.html
 //
-// The Location /v2/login does not fit the template, so it "passes" that change, which means skips it, and becomes /shop/login.
+// The Location /v2/login does not fit the template, so it "skips" that change, and becomes /shop/login.
 //
 // A "page rule" is any change other than a replaced prefix, such as the template here. This file has the list and the
 // questions about it. inverse_replay.go makes the list, and inverse_undo.go maps a path with it.
@@ -35,7 +35,7 @@ type history struct {
 	sentHost string
 }
 
-// A stage is a hook, or else what has happened between two hooks: a base path was put in front, or a host was set.
+// A stage is a hook, or else a change outside these hooks: a base path was put in front, or a host was set.
 type stage struct {
 	hook       *hookProgram
 	base, host string
@@ -63,19 +63,19 @@ func (h *history) leavesOtherPathsAlone() bool {
 // the example. An expression such as ^/shop/(.+) counts only for cookies, since a link to /shop/ would miss it.
 func (h *history) prefixes(isForCookies bool) (removed, inserted string) {
 	for _, c := range h.changes {
-		inserted = c.prefixAfter(inserted, isForCookies)
+		inserted = c.insertedSoFar(inserted, isForCookies)
 	}
 	for _, c := range slices.Backward(h.changes) {
-		removed = c.reversed().prefixAfter(removed, isForCookies) // what was removed is what the reversed changes insert
+		removed = c.reversed().insertedSoFar(removed, isForCookies) // what was removed is what the reversed changes insert
 	}
 	return removed, inserted
 }
 
-// prefixAfter returns the prefix that the changes up to c have inserted, given that of those before it. /v2 and then
+// insertedSoFar returns the prefix that the changes up to c have inserted, given that of those before it. /v2 and then
 // adding /eu give /eu/v2.
-func (c pathChange) prefixAfter(prefix string, isForCookies bool) string {
+func (c pathChange) insertedSoFar(prefix string, isForCookies bool) string {
 	if c.movesPrefix && isForCookies { // read the expression as a replaced prefix; c is a copy
-		c.removed, c.inserted = c.from.prefixBefore(c.capturedPrefix), c.to.prefixBefore(c.capturedPrefix)
+		c.removed, c.inserted = c.from.literalPrefixWithout(c.capturedPrefix), c.to.literalPrefixWithout(c.capturedPrefix)
 	} else if c.isPageRule() { // the prefix counts only if the rule has left it in place
 		if _, isKept := cutSegments(c.after, prefix); !isKept {
 			return ""
@@ -88,8 +88,8 @@ func (c pathChange) prefixAfter(prefix string, isForCookies bool) string {
 	return c.inserted // c has removed all that was inserted before it
 }
 
-// prefixBefore returns the literal start of p without the suffix text. For /v2/api/{rest...} and "api/", that is /v2.
-func (p *pathPattern) prefixBefore(text string) string {
+// literalPrefixWithout returns the literal start of p without the suffix text. For /v2/api/{rest...} and "api/", that is /v2.
+func (p *pathPattern) literalPrefixWithout(text string) string {
 	prefix := strings.TrimSuffix(p.parts[0].Text, text)
 	if !strings.HasSuffix(prefix, "/") && !strings.HasPrefix(text, "/") { // that would cut a segment
 		prefix = p.parts[0].Text
@@ -109,7 +109,7 @@ func (h *history) mapsTree(root string) bool {
 }
 
 // reversed returns changes whose undo maps the client's paths to the upstream's, as Inverse.Destination needs.
-// It has no stages, so no path passes a change that refuses it. h may be nil.
+// It has no stages, so no path skips a change that refuses it. h may be nil.
 func (h *history) reversed() *history {
 	if h == nil {
 		return nil

@@ -15,10 +15,10 @@ import (
 
 // retrace returns the history of one or more legs, or nil if they do not lead to sentPath.
 func retrace(legs []leg, sentPath string) *history {
-	if h := retraceHooks(legs, sentPath, true); h != nil {
+	if h := retraceHooks(legs, sentPath, true); h != nil { // first assume that the earlier hooks of each program have run
 		return h
 	}
-	return retraceHooks(legs, sentPath, false) // after a change of route, the new route's earlier hooks have not run
+	return retraceHooks(legs, sentPath, false) // they have not if the request has changed its route
 }
 
 func retraceHooks(legs []leg, sentPath string, withEarlier bool) *history {
@@ -36,7 +36,7 @@ func retraceHooks(legs []leg, sentPath string, withEarlier bool) *history {
 			h.stages = append(h.stages, stage{host: l.Before.Host})
 		}
 		u = l.Before
-		// The first leg begins with the client's URL, so any hook may have run. A later one begins after those of earlier legs.
+		// In the first leg, try each earlier hook. A later leg's input has the effect of some, so run only those with a bit in its Result.
 		mayHaveRun := func(e *hookProgram) bool { return withEarlier && (i == 0 || l.Result.changed&e.bit() != 0) }
 		for _, hook := range hooks {
 			h.runEarlierHooks(hook, mayHaveRun, &u)

@@ -1,6 +1,6 @@
 package rewrite
 
-// Mapping a path of the upstream back with a history. inverse_history.go has an example, and explains "passing".
+// Mapping a path of the upstream back with a history. inverse_history.go has an example, and explains "skipping".
 
 import (
 	"cmp"
@@ -51,8 +51,8 @@ func (h *history) undo(written, writtenQuery string) (path, query string, ok boo
 	return path, query, hasPlainSegments(path) // for /{id}.json, the path /...json gives id ".."
 }
 
-// needsPassing reports whether a path that mapTarget accepts has skipped a change. Without stages, arrives refuses those.
-func (h *history) needsPassing(path, query string) bool {
+// skipsAChange reports whether a path that mapTarget accepts has skipped a change. Without stages, arrives refuses those.
+func (h *history) skipsAChange(path, query string) bool {
 	_, _, ok := (&history{changes: h.changes}).mapTarget(path, query)
 	return !ok
 }

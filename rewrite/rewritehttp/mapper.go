@@ -77,25 +77,25 @@ func (m *mapper) fallbackInverse(mark httpcopy.Mark, outcome inspect.Outcome) *r
 	// A Forward rule such as SetPath cannot be undone, but the mount's prefix can still be put back.
 	case m.place == inProxy && outcome == inspect.Blocked && m.isDirectlyBehindMount():
 		return new(inverseOfMount(mount, hop))
-	// A backend's paths begin with its base path, such as /v2. This one does not, so a local handler has written it.
+	// A proxy marks the backend's paths as done. So this one, outside the base path such as /v2, is from a local handler.
 	case m.place == inMount && hop != nil && hop.HasBase():
 		return new(inverseOfMount(mount, nil))
 	}
 	return nil
 }
 
-// isDone reports whether an earlier place has already done to a path or an origin what this one would.
+// isDone reports whether this place has nothing left to do to a path or an origin.
 func (m *mapper) isDone(level httpcopy.Level) bool { return level <= m.goal }
 
-// levelAfter returns the new level of a path or origin. isKept says that this place has been told to leave it alone.
-// The result of a user's Mapping, such as /enter, is final only if this is the first place to map the value, and no
-// Middleware lies between it and its mount. Otherwise it is a path inside the mount, which makes /shop/enter of it.
+// levelAfter returns the new level of a path or origin. isKept says that this place has been told to leave the path alone.
 func (m *mapper) levelAfter(level httpcopy.Level, outcome inspect.Outcome, isKept bool) httpcopy.Level {
-	isFinal := isKept || !m.isDone(level) && m.isDirectlyBehindMount()
-	if outcome == inspect.Explicit && !isFinal {
+	actsForMount := isKept || !m.isDone(level) && m.isDirectlyBehindMount()
+	switch {
+	case outcome == inspect.Explicit && !actsForMount: // a user's Mapping to /enter names a path inside the mount, which adds /shop
 		return httpcopy.Unmapped
-	}
-	if outcome.IsMapped() || m.place == inProxy && m.isDirectlyBehindMount() { // where a proxy fails, its mount would too
+	case outcome.IsMapped():
+		return min(level, m.goal)
+	case m.place == inProxy && m.isDirectlyBehindMount(): // or the mount would take the backend's path for a local one
 		return min(level, m.goal)
 	}
 	return level

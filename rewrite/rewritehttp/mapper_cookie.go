@@ -37,7 +37,7 @@ func (m *mapper) mapCookie(value string) (_ string, isOfBackend bool) {
 	if fallback := m.fallbackInverse(mark, outcome); fallback != nil {
 		to, outcome = inrewrite.MapCookie(fallback.Without(rewrite.MapCookieDomain), to) // the first try has mapped the Domain
 	}
-	isOfBackend = mark.IsOfBackend || m.exchange.HidesUpstream // which is set where a proxy reads the backend's own header
+	isOfBackend = mark.IsOfBackend || m.exchange.HidesUpstream // only ModifyResponse and the gateway set that
 	mapped := httpcopy.Mark{
 		Path:        m.levelAfter(mark.Path, outcome, keepsPath),
 		Origin:      min(mark.Origin, m.goal), // a Domain is done whatever has become of the Path

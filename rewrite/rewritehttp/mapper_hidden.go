@@ -13,9 +13,8 @@ import (
 	"github.com/readdress/readdress/rewrite"
 )
 
-// wouldShowUpstream reports whether a URL would still have the upstream's address when it has passed the mounts around
-// this place. It does now what each of them will do, from the innermost outwards, until the address is gone or no mount is
-// left. A URL can have that address even after it has been mapped here, if an outer rule has made it the request's Host.
+// wouldShowUpstream reports whether a URL would still have the upstream's address after the mounts around this place have
+// mapped it, the innermost first. Even a URL that was mapped here can have it, if an outer rule has made it the Host.
 func (m *mapper) wouldShowUpstream(url string, mark httpcopy.Mark, outcome inspect.Outcome) bool {
 	mount := m.record.Mount()
 	// The nearest mount maps the URL only if this place could not, and a Middleware lies between the two. All outer ones do.
@@ -27,17 +26,18 @@ func (m *mapper) wouldShowUpstream(url string, mark httpcopy.Mark, outcome inspe
 		if mountWillMap {
 			url, _ = inrewrite.MapURL(m.withoutDoneParts(inverseOfMount(mount, mount.Hop()), mark), url)
 		}
-		if earlier := mount.Earlier(); earlier != nil && !earlier.IsOfMount() && earlier.Client().Host != mount.Record.Before.Host {
-			return false // a Middleware has changed the Host, and its writer may map the URL, so keep it
+		outer := mount.Earlier() // the rewrite just in front of the mount, or nil
+		if outer != nil && !outer.IsOfMount() && outer.Client().Host != mount.Record.Before.Host {
+			return false // a Middleware in front has changed the Host, and its writer may map the URL, so keep it
 		}
-		mount, mountWillMap = mount.Earlier().Mount(), true
+		mount, mountWillMap = outer.Mount(), true
 	}
 	return false
 }
 
 // leadsElsewhere reports whether a client who follows mapped would not reach the upstream's original URL. That is so
-// if an outer mount cannot map it, but would rewrite a request for it. If that mount adds /store to every path,
-// /login leads to /store/login, and is removed. If it only has a rule for another page, /login arrives, and stays.
+// if a mount beyond the nearest cannot map it, but would rewrite a request for it. If that mount adds /store to every
+// path, /login leads to /store/login, and is removed. If it only has a rule for another page, /login arrives, and stays.
 func (m *mapper) leadsElsewhere(original, mapped string) bool {
 	if !inrewrite.ShowsUpstream(m.inverse, original) {
 		return false

@@ -17,10 +17,10 @@ import (
 // without such a header should not pay for. So it returns the mapper to go on with.
 func (m mapper) mapEach(h mappedHeader, value string) (string, mapper) {
 	to := inrewrite.EditURLs(h.name, value, func(url, relations string) string {
-		paging := pagingRelation(relations)
-		markName := h.name + paging // "Linknext" keeps a paging link from sharing its mark with another link to that URL
+		markName := h.name + pagingRelation(relations) // "Linknext" keeps a paging link from sharing its mark with another link
+		isFollowed := h.name != "Link" || pagingRelation(relations) != ""
 		mark := m.marks.of(markName, url)
-		if h.isPassive && !m.mapsPassive(url, mark, h.name != "Link" || paging != "") {
+		if h.isPassive && !m.mapsPassive(url, mark, isFollowed) {
 			m.note(markName, url, url, mark, inspect.Unmapped) // a mark of its own keeps it from taking that of another link
 			return url
 		}
@@ -45,8 +45,8 @@ func (m *mapper) mapsPassive(url string, mark httpcopy.Mark, isFollowed bool) bo
 
 // pagingRelation returns the first relation of a paging link in text, or "". text may be a whole value of Link.
 func pagingRelation(text string) string {
-	for word := range strings.FieldsFuncSeq(text, func(c rune) bool { return c <= ' ' || c == '"' || c == '=' || c == ',' || c == ';' }) {
-		isWord := func(relation string) bool { return len(word) == len(relation) && strings.EqualFold(word, relation) } // so in ASCII
+	for word := range strings.FieldsFuncSeq(text, func(c rune) bool { return c <= '"' || c == '=' || c == ',' || c == ';' }) {
+		isWord := func(relation string) bool { return len(word) == len(relation) && strings.EqualFold(word, relation) }
 		if slices.ContainsFunc([]string{"next", "prev", "previous", "first", "last"}, isWord) {
 			return word
 		}

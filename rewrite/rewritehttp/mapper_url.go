@@ -63,7 +63,7 @@ func (m *mapper) isOwnReferer(url string) bool {
 	if url != m.exchange.Referer && !isSamePage {
 		return false
 	}
-	if m.record == nil { // that is the gateway, which has checked that the Referer is the client's own URL
+	if m.record == nil { // that is the gateway, which has compared the first segments already
 		return true
 	}
 	return liesBelow(url, prefixOf(m.record)) || httpedit.SharesFirstSegment(url, m.record.First().Before.Path)

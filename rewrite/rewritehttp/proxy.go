@@ -28,9 +28,9 @@ import (
 //
 //  1. It cleans the URL with the default [rewrite.Input], unless that has been done and the path has not
 //     changed since. After [WithInverse], it relies on you for that.
-//  2. It puts target's path and query in front of the request's. The request keeps its escapes and its Host. A
-//     request for / gets a final slash, which a Forward rule such as RewriteURL("/hook/{$}", "/hook") can remove. Other requests
-//     still reach the paths below the target.
+//  2. It puts target's path and query in front of the request's. The request keeps its escapes and its Host. With
+//     the target http://web/hook, a request for / becomes /hook/, unless the Forward rule RewriteURL("/hook/{$}", "/hook")
+//     removes that slash. Other requests still reach the paths below the target.
 //  3. It runs the Forward rules of each program whose AfterLocation rules have been run by a [Handler], a
 //     [Middleware] or routehttp.Route, the outermost first.
 //  4. It replaces or removes [the headers by which a client could speak for it], such as X-Forwarded-For.
