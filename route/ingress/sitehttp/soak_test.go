@@ -69,8 +69,11 @@ func TestHeavySoak(t *testing.T) {
 		assert.LessOrEqual(collect, runtime.NumGoroutine()-1, goroutines, "goroutines besides this one")
 		assert.Zero(collect, s.proxy.InUse(), "quotas")
 	}, s.patience, 100*time.Millisecond)
+	// The buffers of the last connections can outlive their goroutines for a moment.
+	assert.EventuallyWithT(t, func(collect *assert.CollectT) {
+		assert.Less(collect, liveHeap()-heap, 1<<20, "heap")
+	}, s.patience, 100*time.Millisecond)
 	grown := liveHeap() - heap
-	assert.Less(t, grown, 1<<20, "heap")
 	t.Logf("%d requests, %d echoed, %d stalled, %d reset; goroutines %d → %d, descriptors %d → %d, heap %+d KiB",
 		s.requests.Load(), s.echoed.Load(), s.stalled.Load(), s.resets.Load(), goroutines, runtime.NumGoroutine(), files, openFiles(), grown>>10)
 	s.drain()
