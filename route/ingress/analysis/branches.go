@@ -71,6 +71,7 @@ type branch struct {
 	applied     []string        // describes each step that has changed the path
 	lenient     string          // the Step.Lenient of each applied substitution, as text: "truefalse"
 	undoable    []string        // applied, with an empty text for each step that cannot be undone
+	upToUndo    []string        // applied, up to the last step that can be undone
 	mayBePassed bool            // see inspect.Step.MayBePassed
 	slashDrops  []int           // the length of applied wherever the end of a hook has dropped slashes
 }

@@ -171,7 +171,9 @@ func reversedAlike(x, y *branch, q *question) bool {
 	// A path that passes one step still gets the others undone, so it matters how the change is divided among them.
 	if x.reverse != inspect.ByTemplate {
 		cannotPass := x.reverse == inspect.ByPrefix && !x.mayBePassed && !y.mayBePassed
-		return cannotPass || x.isOneChange() && y.isOneChange() || slices.Equal(x.undoable, y.undoable) && x.lenient == y.lenient
+		// Undoing a step puts back what those before it have written, so they count even if they cannot be undone.
+		isDividedAlike := slices.Equal(x.undoable, y.undoable) && slices.Equal(x.upToUndo, y.upToUndo)
+		return cannotPass || x.isOneChange() && y.isOneChange() || isDividedAlike && x.lenient == y.lenient
 	}
 	// Where a lenient template does not match a response's URL, the other changes are still undone.
 	// So leniency makes no difference if the template is the only change.

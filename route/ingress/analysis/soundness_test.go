@@ -295,3 +295,15 @@ func FuzzProofs(f *testing.F) {
 		}
 	})
 }
+
+// Both programs of each pair send the same URLs, but the second rule puts back what the first has written.
+func TestRulesThatCannotBeUndoneCountForALaterOneThatCan(t *testing.T) {
+	for _, c := range []struct{ a, b, later rewrite.Action }{
+		{rewrite.RewritePath("^/(a)(.*)", "/$1$2"), rewrite.RewritePath("^/(a)(.*)", "/a$2"), rewrite.Last(rewrite.RewritePath("^/a(.*)", "/$1"))},
+		{rewrite.RewritePath("^/[ab]/(.*)", "/a/$1"), rewrite.RewritePath("^/[ab]/(.*)", "/b/$1"), rewrite.StripPathSegments(1)},
+	} {
+		verdict, err := checkRules([2][]rewrite.Rule{{{Action: c.a}, {Action: c.later}}, {{Action: c.b}, {Action: c.later}}})
+		require.NoError(t, err)
+		require.NotEqual(t, analysis.Proved, verdict, c)
+	}
+}

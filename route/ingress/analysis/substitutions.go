@@ -132,6 +132,7 @@ func (r *runner) replace(m candidateMatch, s *inspect.Step, sub inspect.Substitu
 	b.mayBePassed, b.undoable = b.mayBePassed || s.MayBePassed, append(slices.Clip(b.undoable), "")
 	if s.Reverse != inspect.Irreversible {
 		b.undoable[len(b.undoable)-1] = b.applied[len(b.applied)-1]
+		b.upToUndo = b.applied
 		b.lenient += fmt.Sprint(s.Lenient)
 	}
 	b.dots, b.writesDots = max(b.dots, s.Dots), b.writesDots || s.WritesDots
