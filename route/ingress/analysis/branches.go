@@ -156,11 +156,11 @@ var (
 
 // endHook usually just calls finishHook. The rest is for a rare case. TrimPathPrefix("/a") makes /x of both
 // /a/x and /a//x, because the end of the hook drops a slash. But a response is mapped back with the prefix /a in
-// one case and /a/ in the other. A template in a later hook could hide that difference, so then the paths that
-// lose slashes get a branch of their own.
+// one case and /a/ in the other. A later step that is not simply undone by its prefix could hide that difference,
+// so then the paths that lose slashes get a branch of their own.
 func (r *runner) endHook(b branch, later chain) {
-	usesTemplate := func(s *inspect.Step) bool { return s.Reverse == inspect.ByTemplate }
-	if !b.mayLoseSlashes() || !later.has(usesTemplate) {
+	mayBeSkipped := func(s *inspect.Step) bool { return s.Reverse != inspect.ByPrefix || s.MayBePassed }
+	if !b.mayLoseSlashes() || !later.has(mayBeSkipped) {
 		r.finishHook(b, later)
 		return
 	}

@@ -168,11 +168,12 @@ func reversedAlike(x, y *branch, q *question) bool {
 	if x.reverse != y.reverse {
 		return false
 	}
+	dropAlike := slices.Equal(x.innerSlashDrops(), y.innerSlashDrops())
 	// A path that passes one step still gets the others undone, so it matters how the change is divided among them.
 	if x.reverse != inspect.ByTemplate {
 		cannotPass := x.reverse == inspect.ByPrefix && !x.mayBePassed && !y.mayBePassed
 		// Undoing a step puts back what those before it have written, so they count even if they cannot be undone.
-		isDividedAlike := slices.Equal(x.undoable, y.undoable) && slices.Equal(x.upToUndo, y.upToUndo)
+		isDividedAlike := slices.Equal(x.undoable, y.undoable) && slices.Equal(x.upToUndo, y.upToUndo) && dropAlike
 		return cannotPass || x.isOneChange() && y.isOneChange() || isDividedAlike && x.lenient == y.lenient
 	}
 	// Where a lenient template does not match a response's URL, the other changes are still undone.
@@ -180,7 +181,7 @@ func reversedAlike(x, y *branch, q *question) bool {
 	keepsAuthority := x.name == hostName{} && x.endpoint == q.sides[0].start
 	allStepsKnown := x.stoppedAt == "" && !q.partial
 	nothingElse := len(x.applied) == 1 && keepsAuthority && allStepsKnown
-	changeAlike := slices.Equal(x.applied, y.applied) && slices.Equal(x.innerSlashDrops(), y.innerSlashDrops())
+	changeAlike := slices.Equal(x.applied, y.applied) && dropAlike
 	return changeAlike && (x.lenient == y.lenient || nothingElse)
 }
 

@@ -307,3 +307,11 @@ func TestRulesThatCannotBeUndoneCountForALaterOneThatCan(t *testing.T) {
 		require.NotEqual(t, analysis.Proved, verdict, c)
 	}
 }
+
+// The first rule makes //a of /a//a. If the hook ends there, it drops a slash, and a response gets /a/ back instead of /a.
+func TestTheEndOfAHookCountsBeforeARuleThatCannotBeUndone(t *testing.T) {
+	first, second := rewrite.Rule{Action: rewrite.ReplacePathPrefix("/a", "/")}, rewrite.ReplacePathRegex("a+", "b")
+	verdict, err := checkRules([2][]rewrite.Rule{{first, {Hook: rewrite.Forward, Action: second}}, {first, {Action: second}}})
+	require.NoError(t, err)
+	require.NotEqual(t, analysis.Proved, verdict)
+}
