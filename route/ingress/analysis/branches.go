@@ -73,6 +73,7 @@ type branch struct {
 	undoable    []string        // applied, with an empty text for each step that cannot be undone
 	upToUndo    []string        // applied, up to the last step that can be undone
 	mayBePassed bool            // see inspect.Step.MayBePassed
+	hookStarts  []int           // the length of applied at the start of each hook
 	slashDrops  []int           // the length of applied wherever the end of a hook has dropped slashes
 }
 
@@ -130,6 +131,7 @@ func (r *runner) stop(b branch, steps []inspect.Step, later chain) {
 // beginHook runs the first hook of c on b, and then the others. Paths that begin with "//" get a
 // branch of their own, because Program.Apply reduces leading slashes only where they are new.
 func (r *runner) beginHook(b branch, c chain) {
+	b.hookStarts = append(slices.Clip(b.hookStarts), len(b.applied))
 	switch {
 	case len(c) == 0:
 		r.branches = append(r.branches, b)

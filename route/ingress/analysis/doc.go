@@ -35,7 +35,8 @@
 // which an earlier rule has reordered or has moved between the path, the host and the query,
 // unless both sides have the same rules from that one on. So can a rule that may make a hidden
 // dot-segment, such as "..;", of the request's text, if one of the rules spells out such a segment, or if they
-// are divided differently among the hooks.
+// are divided differently among the hooks. Moving a rule for paths to another hook can be Undecided too, because that
+// can change how a response is mapped back.
 //
 // The functions are deterministic, do no I/O, and take no turn of a traffic split, so they
 // can run while the Sites serve requests.

@@ -270,16 +270,19 @@ func TestHeavyMostProgramsAreDecided(t *testing.T) {
 	optin.Heavy.Require(t)
 	for _, c := range []check{mixedPrograms, shortLists, longLists, movedRules} {
 		t.Run(c.name, func(t *testing.T) {
-			verdicts := c.verdicts(t)
+			verdicts, percent := c.verdicts(t), 5
+			if c.name == movedRules.name { // a rule in another hook can change how a response is mapped back; see triedAlike
+				percent = 10
+			}
 			enoughAreDecided := func() bool {
 				pairs := verdicts[analysis.Proved] + verdicts[analysis.Refuted] + verdicts[analysis.Undecided]
-				return verdicts[analysis.Proved] > pairs/5 && 100*verdicts[analysis.Undecided] < 5*pairs
+				return verdicts[analysis.Proved] > pairs/5 && 100*verdicts[analysis.Undecided] < percent*pairs
 			}
-			// Up to 4 % of all pairs are undecided, so another seed's sample can pass 5 % by chance. It is then enlarged.
+			// The limit is near the share of all pairs, so another seed's sample can pass it by chance. It is then enlarged.
 			for n := c.tried(t); n < testseed.Either(t, 0, 4*c.seeds) && !enoughAreDecided(); n *= 2 {
 				c.count(t, verdicts, n, 2*n)
 			}
-			require.True(t, enoughAreDecided(), "want over 20 %% proved and under 5 %% undecided, got %v", verdicts)
+			require.True(t, enoughAreDecided(), "want over 20 %% proved and under %d %% undecided, got %v", percent, verdicts)
 		})
 	}
 }

@@ -168,10 +168,13 @@ func reversedAlike(x, y *branch, q *question) bool {
 	if x.reverse != y.reverse {
 		return false
 	}
+	cannotPass := x.reverse == inspect.ByPrefix && !x.mayBePassed && !y.mayBePassed
+	if !cannotPass && !triedAlike(x, y, q) {
+		return false
+	}
 	dropAlike := slices.Equal(x.innerSlashDrops(), y.innerSlashDrops())
 	// A path that passes one step still gets the others undone, so it matters how the change is divided among them.
 	if x.reverse != inspect.ByTemplate {
-		cannotPass := x.reverse == inspect.ByPrefix && !x.mayBePassed && !y.mayBePassed
 		// Undoing a step puts back what those before it have written, so they count even if they cannot be undone.
 		isDividedAlike := slices.Equal(x.undoable, y.undoable) && slices.Equal(x.upToUndo, y.upToUndo) && dropAlike
 		return cannotPass || x.isOneChange() && y.isOneChange() || isDividedAlike && x.lenient == y.lenient
@@ -183,6 +186,26 @@ func reversedAlike(x, y *branch, q *question) bool {
 	nothingElse := len(x.applied) == 1 && keepsAuthority && allStepsKnown
 	changeAlike := slices.Equal(x.applied, y.applied) && dropAlike
 	return changeAlike && (x.lenient == y.lenient || nothingElse)
+}
+
+// triedAlike reports whether two branches try a path that has skipped a step with the same rules. Those are the hooks that
+// have changed the request's path, so either these or the others, which are left out, have to be the same on both sides.
+func triedAlike(x, y *branch, q *question) bool {
+	ourActive, ourIdle := x.divide(q.sides[0].chain)
+	theirActive, theirIdle := y.divide(q.sides[1].chain)
+	return reflect.DeepEqual(ourIdle, theirIdle) || reflect.DeepEqual(ourActive, theirActive)
+}
+
+// divide returns the hooks of c that have changed the path of b, and those with rules for paths that have run and have not.
+func (b *branch) divide(c chain) (active, idle chain) {
+	for i := range len(b.hookStarts) - 1 {
+		if b.hookStarts[i] < b.hookStarts[i+1] {
+			active = append(active, c[i])
+		} else if c[i : i+1].has(readsPath) {
+			idle = append(idle, c[i])
+		}
+	}
+	return active, idle
 }
 
 // isOneChange reports whether b has at most one step, or none that can be undone.

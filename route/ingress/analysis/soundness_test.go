@@ -315,3 +315,13 @@ func TestTheEndOfAHookCountsBeforeARuleThatCannotBeUndone(t *testing.T) {
 	require.NoError(t, err)
 	require.NotEqual(t, analysis.Proved, verdict)
 }
+
+// A Location that does not fit the template is tried with the hooks that have changed the request's path. Only in the
+// first program do those include the last rule, which would take /a/z.
+func TestTheHookOfARuleThatDoesNotMatchCounts(t *testing.T) {
+	host, template := rewrite.Rule{Action: rewrite.SetHost("h.test")}, rewrite.RewritePathTemplate("/a/{x}b", "/b/{x}")
+	last := rewrite.Rule{Hook: rewrite.Forward, Action: rewrite.RewriteURL("/a/{x}", "/b?q={x}")}
+	verdict, err := checkRules([2][]rewrite.Rule{{host, {Hook: rewrite.Forward, Action: template}, last}, {host, {Action: template}, last}})
+	require.NoError(t, err)
+	require.NotEqual(t, analysis.Proved, verdict)
+}
