@@ -56,7 +56,8 @@ func logRequest(logger *slog.Logger, r *http.Request, rec *Record) {
 func appendRequest(line []slog.Attr, r *http.Request, rec *Record) []slog.Attr {
 	client, _, _ := net.SplitHostPort(r.RemoteAddr) // a middleware may have left out the port
 	line = append(line, text("client", cmp.Or(client, r.RemoteAddr)), text("forwarded_for", rec.forwardedFor),
-		text("method", r.Method), text("host", r.Host), path("path", rec.URL, r.RequestURI), slog.Int("status", rec.Status), slog.Int64("bytes_in", rec.BytesIn), slog.Int64("bytes_out", rec.BytesOut),
+		text("method", r.Method), text("host", r.Host), path("path", rec.URL, r.RequestURI),
+		slog.Int("status", rec.Status), slog.Int64("bytes_in", rec.BytesIn), slog.Int64("bytes_out", rec.BytesOut),
 		slog.Float64("seconds", rec.Duration.Seconds()), text("route", rec.Pattern))
 	if rec.Redirect >= 0 {
 		line = append(line, slog.Int("redirect", rec.Redirect))

@@ -61,7 +61,9 @@ func (f *fuser) prefix(s *step, p position) (pc int32, next position) {
 func (f *fuser) skipRuledOut(p position) position {
 	for ; p.step < len(f.steps) && f.textBytes < maxText; f.textBytes++ {
 		s := &f.steps[p.step]
-		if _, isKnown := f.memo[p]; isKnown || s.listed || s.tabled || !s.isPrefixAction() && s.touches()&^QueryChanged != 0 {
+		_, isKnown := f.memo[p]
+		maySkip := s.isPrefixAction() || s.touches()&^QueryChanged == 0
+		if isKnown || s.listed || s.tabled || !maySkip {
 			break
 		}
 		if !s.isPrefixAction() || p.arg == len(s.match) {

@@ -138,7 +138,8 @@ func (w *walker) follow(u rewrite.URL) (h hop, next rewrite.URL, ok bool) {
 		again, _ := w.find(withQuery)
 		return h, next, again.Location != ""
 	}
-	return h, next, w.list.rules[h.rule].target.keepsDomain || u.Host == "" && movesBelowItself(u.Path, next.Path) || w.servesToo(next.Host, u.Host)
+	staysOnSite := w.list.rules[h.rule].target.keepsDomain || u.Host == "" && movesBelowItself(u.Path, next.Path)
+	return h, next, staysOnSite || w.servesToo(next.Host, u.Host)
 }
 
 // movesBelowItself reports whether a page has moved deeper into its own folder, as from /thanks/a to /thanks/tools/a, which is rare between sites.

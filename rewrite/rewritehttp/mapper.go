@@ -58,7 +58,8 @@ func newMapper(inverse rewrite.Inverse, at place) mapper {
 		at = inProxy // it maps as ModifyResponse does, but removes no URL, because it cannot send a 502
 	}
 	m := mapper{inverse: inverse, exchange: x, record: record, place: at, goal: record.Goal()}
-	m.omitsCookiePaths, m.omitsCookieDomains = inrewrite.Omits(inverse, rewrite.MapCookiePath), inrewrite.Omits(inverse, rewrite.MapCookieDomain)
+	m.omitsCookiePaths = inrewrite.Omits(inverse, rewrite.MapCookiePath)
+	m.omitsCookieDomains = inrewrite.Omits(inverse, rewrite.MapCookieDomain)
 	if at != inProxy { // a proxy is the first place, so any marks that it finds are from an earlier attempt
 		m.marks.latest = record.Marks()
 	}
