@@ -25,9 +25,9 @@ func Settle(res *http.Response) error {
 	switch u := uploadOf(res.Request); {
 	case u == nil, res.Body == nil, u.is(complete): // nothing has been overtaken
 	case !u.isHTTP1():
-		wasGivenBack := u.claim() == betweenAttempts
+		wasGivenBack := u.claim()
 		if wasGivenBack { // the body was left open for another backend, and holds the window of its connection
-			u.end(attemptIsOver)
+			u.close()
 		}
 	case res.StatusCode == http.StatusSwitchingProtocols:
 		canSwitch := u.finishBeforeTunnel()
@@ -44,10 +44,17 @@ func Settle(res *http.Response) error {
 // finishBeforeTunnel reports whether the new protocol can begin. That is behind the body, or else the transport and
 // the tunnel would both read from the client. A body that has never been asked for does not count.
 func (u *upload) finishBeforeTunnel() bool {
-	u.update(func() { u.await(func() bool { return u.stage != unread && u.stage != flowing }, maxDiscard) })
-	u.shift(from{unread}, closed)
-	wasFlowing := u.shift(from{flowing}, stopped) == flowing // the wait has run out in the middle of the body
-	return !wasFlowing && (u.is(complete) || !u.hasBytes())
+	u.Lock()
+	defer u.Unlock()
+	u.await(func() bool { return u.stage > flowing || u.isGivenBack() }, maxDiscard)
+	switch u.stage {
+	case unread: // the connection now belongs to the tunnel, so the body must be neither read nor discarded
+		u.raise(closed)
+	case flowing: // the wait has run out in the middle of the body
+		u.raise(stopped)
+		return false
+	}
+	return u.stage == complete || u.total == 0
 }
 
 // treat takes the steps that answer_choice.go chooses, until the early answer res can be sent.
@@ -111,10 +118,14 @@ func (u *upload) awaitEnd(deadline time.Time) outcome {
 	return nothingIsLeft
 }
 
-// discardBehindPage leaves an unread upload alone, because reading that would tell its client to continue.
+// discardBehindPage lets the client finish its upload, so that it can keep its connection. Closing the body can take
+// seconds, and so is left until the page has been sent.
 func (u *upload) discardBehindPage() outcome {
-	isWhole := u.end(pageIsHeld)
-	if isWhole || u.is(unread) || u.is(betweenAttempts) {
+	isWhole := u.discard(wholeRest, maxDiscard)
+	if expects100(u.in) { // a pending read would then keep the page from the client
+		u.close()
+	}
+	if isWhole || u.is(unread) {
 		return nothingIsLeft
 	}
 	return gaveUp
@@ -177,11 +188,13 @@ func (a *earlyAnswer) Close() error {
 	if a.freeSlot != nil {
 		a.freeSlot()
 	}
-	u, why := a.upload, answerIsSent  // the server would close the connection on a client that is still sending
+	u := a.upload
 	if u.length >= 0 && !u.in.Close { // the server then gives the client time to read before it closes the connection
-		why = attemptIsOver
+		u.discard(shortRest, maxSilence)
+	} else { // it would close the connection on a client that is still sending
+		u.discard(wholeRest, maxSilence)
 	}
-	u.end(why)
+	u.close()
 	u.update(func() { u.hasOpenAnswer = false })
 	if u.hasPendingRead() { // a transport for HTTP/2 would wait for that read
 		go a.body.Close()

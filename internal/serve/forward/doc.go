@@ -11,16 +11,7 @@
 // and call the trace, and the clock runs in a timer's. No lock is held while a body is read or closed.
 //
 // The transport reads the exchange's requestBody, which reads the upload, perhaps through a wrapper of the caller's.
-// An upload has one stage:
-//
-//	unread, betweenAttempts -> flowing           a read begins, a response arrives, or Abandon rules out another attempt
-//	flowing                 -> complete          the transport has got the last byte
-//	complete                -> flowing           a further read gets no EOF, as when a stored body has been rewound
-//	flowing                 -> stopped           upload.end is called, and discards the rest
-//	stopped                 -> closed            upload.end closes the body
-//	unread                  -> closed            a tunnel begins without the body
-//	unread, closed          -> betweenAttempts   Close ends the attempt, so that another may begin
-//	betweenAttempts         -> unread            the exchange is over, so that its transport has no more reads
+// An upload has a [stage], which only rises.
 //
 // Each body of an exchange has a flow. It is waiting, then alternates between reading from its sender and writing to
 // its receiver, and is finally done. Each such change restarts the clock, and state.limit says how long the next may

@@ -166,14 +166,14 @@ func (b *requestBody) end() {
 		if u.length < 0 && b.x.response.isEarly && u.is(flowing) {
 			u.Close()
 		}
-		u.shift(from{betweenAttempts}, unread)
+		u.readyForNextAttempt()
 	}
 	b.cancel(nil)
 }
 
 func (b *requestBody) interrupt() {
 	if b.upload != nil {
-		b.upload.end(requestIsOver)
+		b.upload.close()
 		return
 	}
 	loanFor(b.x.given).cutReads()

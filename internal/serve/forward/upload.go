@@ -1,28 +1,26 @@
 package forward
 
+// What an upload is, and how far it has come. upload_read.go has its reads, and upload_end.go its end.
+
 import (
-	"cmp"
 	"context"
-	"errors"
 	"io"
 	"net/http"
 	"net/http/httputil"
 	"reflect"
-	"slices"
 	"sync/atomic"
 	"time"
 )
 
-// A stage says how far an upload has come. The package's comment has the transitions.
+// A stage says how far an upload has come. It only rises, and may skip some.
 type stage int8
 
 const (
-	unread          stage = iota // another backend can still get all of it
-	flowing                      // the transport is sending it
-	complete                     // the transport has got all of it
-	stopped                      // the transport gets no more, and the rest may be discarded
-	closed                       // the body has been closed before its end
-	betweenAttempts              // the attempt is over, and the next may try to read it
+	unread   stage = iota // another backend can still get all of it
+	flowing               // a backend has claimed it, and the transport may be sending it
+	stopped               // the transport gets no more of it, and its rest may be discarded
+	closed                // the same, and the proxy has let go of the body
+	complete              // the transport has got its last byte, perhaps from a read that was pending when it was stopped
 )
 
 // An upload is what the transport reads in place of the client's body.
@@ -39,12 +37,13 @@ type upload struct {
 	began   time.Time
 	latest  atomic.Pointer[exchange] // the last one that has sent it, or nil
 
-	monitor
-	stage                stage
-	isReading            bool  // a read of source is pending, and a middleware's reader allows no second one beside it
-	total, beforeAttempt int64 // the bytes that have been read, and those of them that were read before this attempt
-	failure              error // of the transport's read, if that is the client's fault
-	hasOpenAnswer        bool  // an early answer is being passed on, which will end the upload when it is closed
+	monitor       // guards the fields below it
+	stage         stage
+	followsClose  bool  // Close has been called since the last read began, so the next read is the first of an attempt
+	isReading     bool  // a read of source is pending, and a middleware's reader allows no second one beside it
+	total         int64 // the bytes that have been read from source
+	failure       error // of the transport's read, if the backend is not to blame for it
+	hasOpenAnswer bool  // an early answer is being passed on, which will end the upload when it is closed
 }
 
 type uploadKey struct{}
@@ -101,28 +100,41 @@ func (u *upload) hasSubstitute() bool {
 	return isOtherType || isComparable(u.source) && u.source != u.in.Body // which would panic for a struct with a slice
 }
 
-type from []stage
-
-// shiftLocked goes to the next stage if the upload is in one of the given ones. The caller has the lock.
-func (u *upload) shiftLocked(these from, next stage) {
-	if !slices.Contains(these, u.stage) {
+// raise is the only function that changes the stage. It ignores one that is not higher. The caller has the lock.
+func (u *upload) raise(next stage) {
+	if next <= u.stage {
 		return
+	}
+	if u.stage == flowing {
+		u.loan.uploads.Add(-1)
 	}
 	if next == flowing {
 		u.loan.uploads.Add(1)
-	} else if u.stage == flowing {
-		u.loan.uploads.Add(-1)
 	}
 	u.stage = next
 }
 
-// shift is shiftLocked for a caller without the lock. It returns the stage that the upload was in.
-func (u *upload) shift(these from, next stage) (was stage) {
+// claim notes that no other backend will get the upload, although nothing may have been read yet. It reports whether
+// the transport had given the upload back, which is to call Close without having read.
+func (u *upload) claim() (wasGivenBack bool) {
 	u.update(func() {
-		was = u.stage
-		u.shiftLocked(these, next)
+		wasGivenBack = u.isGivenBack()
+		u.raise(flowing)
 	})
-	return was
+	return wasGivenBack
+}
+
+// isGivenBack is as for claim. The caller has the lock.
+func (u *upload) isGivenBack() bool { return u.stage == unread && u.followsClose }
+
+// readyForNextAttempt is called when a transport that has given the upload back is sure to make no more reads.
+// Otherwise Read would take the first read of the next attempt for a late one, and close the body of an HTTP/2 client.
+func (u *upload) readyForNextAttempt() {
+	u.update(func() {
+		if u.isGivenBack() {
+			u.followsClose = false
+		}
+	})
 }
 
 // touch restarts the clock of the exchange, which does not see the bytes that are discarded or were held.
@@ -130,68 +142,4 @@ func (u *upload) touch() {
 	if x := u.latest.Load(); x != nil {
 		x.move(func() {})
 	}
-}
-
-// claim notes that no other backend will get the upload, although nothing may have been read yet.
-func (u *upload) claim() (was stage) { return u.shift(from{unread, betweenAttempts}, flowing) }
-
-// Read also reads a complete upload, because a caller may have stored the body and rewound it.
-func (u *upload) Read(p []byte) (int, error) {
-	mayRead := u.beginRead()
-	if !mayRead {
-		return 0, errStopped
-	}
-	n, err := u.source.Read(p)
-	u.update(func() { err = u.endRead(n, err) })
-	// If a response begins before its client has been told to continue, the server closes the body. The transport
-	// drops its connection when it learns of that, so the response gets a moment to arrive first.
-	const headStart = time.Second
-	if errors.Is(err, http.ErrBodyReadAfterClose) && u.holds(func() bool { return u.hasOpenAnswer && u.total == 0 }) {
-		time.Sleep(headStart)
-	}
-	return n, err
-}
-
-// beginRead claims the upload. It reports false if that is stopped, or if a read is pending, as of an earlier attempt.
-func (u *upload) beginRead() bool {
-	wasGivenBack := u.claim() == betweenAttempts
-	if wasGivenBack && !u.isHTTP1() {
-		u.in.Body.Close() // a transport for HTTP/2 can call Close just before its first read, and then waits for that read
-	}
-	u.Lock()
-	defer u.Unlock()
-	if u.isReading || u.stage != flowing && u.stage != complete {
-		return false
-	}
-	u.isReading = true
-	return true
-}
-
-// endRead counts the bytes of a read, and returns the error for the transport. The caller has the lock.
-func (u *upload) endRead(n int, err error) error {
-	u.isReading, u.total = false, u.total+int64(n)
-	err = u.interpret(err)
-	if err == io.EOF || u.total-u.beforeAttempt == u.length { // a middleware's reader may keep the EOF for the next read
-		u.shiftLocked(from{flowing}, complete)
-	} else {
-		u.shiftLocked(from{complete}, flowing)
-	}
-	return err
-}
-
-// interpret returns what the transport gets for the error of a read. The caller has the lock.
-func (u *upload) interpret(err error) error {
-	isEmpty := u.total == u.beforeAttempt // in this attempt
-	switch {
-	case err == io.EOF && isEmpty && (u.beforeAttempt > 0 || isSpent(u.source)): // an earlier attempt has used it up
-		return errSpent
-	case u.stage == complete && !isEmpty && errors.Is(err, http.ErrBodyReadAfterClose):
-		// The transport reads once more after the last byte. If the response has begun by then, the server has
-		// closed the body, and that failure would cut the response off. See https://go.dev/issue/40747.
-		return io.EOF
-	case err == nil, err == io.EOF, u.stage == closed, u.hasSubstitute(): // so the client has not caused a failure
-		return err
-	}
-	u.failure = clientsFault(u.in.Context(), err)
-	return cmp.Or(u.failure, err)
 }

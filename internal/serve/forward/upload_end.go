@@ -1,6 +1,7 @@
 package forward
 
-// Ending an upload that its backend no longer reads.
+// Ending an upload that its backend no longer reads. There are two steps, discard and close, and both leave an unread
+// upload alone: another backend may still get it, and reading it would tell a client that expects a 100 to continue.
 //
 // In HTTP/2, it is enough to close the body. In HTTP/1, the rest of the upload still arrives on the connection. If that
 // is closed too early, a client that reads only after sending gets a reset in place of its response. But Go's server
@@ -8,92 +9,106 @@ package forward
 // maxDiscard at most. Closing the body can take as long again, and a client that is silent by then is cut off.
 
 import (
+	"context"
 	"io"
 	"math"
 	"net/http"
 	"time"
 )
 
-// maxSilence is how long the proxy waits for a read from a client whose upload nobody needs any more.
-const maxDiscard, maxSilence = 5 * time.Second, time.Second
-
-// A reason says why an upload ends, and what becomes of its rest.
-type reason struct {
-	maxBytes  int64         // how much is discarded
-	patience  time.Duration // how long the client may send nothing meanwhile
-	keepsBody bool          // the body is closed later, when the response has been sent
-}
-
-var (
-	// ModifyResponse has a whole page, and lets the upload finish so that the client can keep its connection.
-	pageIsHeld = reason{maxBytes: math.MaxInt64, patience: maxDiscard, keepsBody: true}
-	// An early answer has been sent, and the server is about to close the connection abruptly.
-	answerIsSent = reason{maxBytes: math.MaxInt64, patience: maxSilence}
-	// The attempt is over in any other way. The server would discard as much, but wait for it without a limit.
-	attemptIsOver = reason{maxBytes: 256 << 10, patience: maxSilence}
-	// The clock or the ErrorHandler gives the request up.
-	requestIsOver = reason{}
+const (
+	maxDiscard = 5 * time.Second
+	maxSilence = time.Second // of a client whose upload nobody needs any more
 )
 
-// end stops an upload and gets rid of its rest. It reports whether the client has sent all of it. An upload that no
-// backend has claimed is left alone, so that another can still get it. A complete one is closed, and keeps its stage.
-// end may be called more than once, and can take twice maxDiscard.
-func (u *upload) end(why reason) (isWhole bool) {
-	was := u.shift(from{flowing}, stopped)
-	if was == unread || was == betweenAttempts || was == closed {
-		return false
+// These say how many bytes discard may read.
+const (
+	wholeRest = math.MaxInt64
+	shortRest = 256 << 10 // the server would discard as much by itself, but wait for it without a limit
+)
+
+// Close ends an attempt, and with it an upload that the attempt has claimed.
+func (u *upload) Close() error {
+	if u.hasSubstitute() { // which stays open for now if it is unread, but has to be closed in the end
+		context.AfterFunc(u.in.Context(), func() { u.source.Close() })
 	}
-	isWhole = was == complete
-	if !isWhole && u.isHTTP1() && why.maxBytes > 0 {
-		isWhole = u.discard(why)
+	var endsNow bool
+	u.update(func() {
+		u.followsClose = true
+		endsNow = u.stage != unread && !u.hasOpenAnswer // or else earlyAnswer.Close will end it
+	})
+	if endsNow {
+		u.discard(shortRest, maxSilence)
+		u.close()
 	}
-	if why.keepsBody && !expects100(u.in) { // with Expect, a pending read would keep the response from the client
-		return isWhole
-	}
-	u.shift(from{stopped}, closed)
-	u.noteSpent()
-	switch {
-	case !u.isHTTP1():
-		u.closeHTTP2()
-	case isWhole:
-		u.source.Close()
-	default:
-		u.closeHTTP1()
-	}
-	return isWhole
+	return nil
 }
 
-// discard reads the rest of a stopped upload within the limits, and reports whether it has reached the end.
-// Each read has a goroutine of its own, because without a Loan nothing can interrupt it.
-func (u *upload) discard(why reason) bool {
-	deadline, buffer := time.Now().Add(u.timeToDiscard()), make([]byte, 32<<10)
-	var lastErr error
-	readPiece := func() {
-		n, err := u.source.Read(buffer)
-		u.touch()
-		if IsTimeout(err) { // the server's ReadTimeout acts like a cut
-			u.loan.hasCutOff.Store(true)
-		}
-		u.update(func() { u.isReading, u.total, lastErr = false, u.total+int64(n), err })
+// Abandon ends the upload of a request r that has failed for good, before its error is written to w. httputil would
+// close the body too, but without a limit. Nothing is discarded, since a middleware that hides Close may still retry.
+func Abandon(w http.ResponseWriter, r *http.Request) {
+	if u := uploadOf(r); u != nil && u.isHTTP1() && !u.is(complete) {
+		u.claim()
+		u.close()
+		w.Header().Set("Connection", "close")
 	}
+}
+
+// giveUp raises the stage to stopped or closed, unless the upload is unread. It returns the stage that it has found.
+func (u *upload) giveUp(next stage) (was stage) {
+	u.update(func() {
+		was = u.stage
+		if was != unread {
+			u.raise(next)
+		}
+	})
+	return was
+}
+
+// discard stops the upload, and reads up to maxBytes of its rest, as long as the client pauses for less than patience.
+// It reports whether the client has sent all of it.
+func (u *upload) discard(maxBytes int64, patience time.Duration) (isWhole bool) {
+	u.giveUp(stopped)
+	if !u.is(stopped) || !u.isHTTP1() {
+		return u.is(complete)
+	}
+	deadline := time.Now().Add(u.timeToDiscard())
+	buffer := make([]byte, 32<<10)
+	var readErr error // guarded by the lock
 	u.Lock()
 	defer u.Unlock()
-	for start := u.total; u.stage == stopped && lastErr == nil && u.total-start < why.maxBytes && time.Now().Before(deadline); {
-		if !u.isReading { // or else the transport's last read is still pending
+	start := u.total
+	for u.stage == stopped && readErr == nil && u.total-start < maxBytes && time.Now().Before(deadline) {
+		if !u.isReading { // or else the transport's last read is still pending, and is waited for in the same way
 			u.isReading = true
-			go readPiece()
+			go u.discardPiece(buffer, &readErr) // without a Loan, nothing could interrupt it
 		}
-		hasRead := u.await(func() bool { return !u.isReading }, min(why.patience, time.Until(deadline)))
+		hasRead := u.await(func() bool { return !u.isReading }, min(patience, time.Until(deadline)))
 		if !hasRead {
 			break
 		}
 	}
-	return lastErr == io.EOF
+	return readErr == io.EOF || u.stage == complete
+}
+
+// discardPiece makes one read for discard. That never completes the upload, since the transport lacks these bytes.
+func (u *upload) discardPiece(buffer []byte, readErr *error) {
+	n, err := u.source.Read(buffer)
+	u.touch()
+	if IsTimeout(err) { // the server's ReadTimeout cancels the request's context, although the client has not left
+		u.loan.hasCutOff.Store(true)
+	}
+	u.update(func() {
+		u.isReading = false
+		u.total += int64(n)
+		*readErr = err
+	})
 }
 
 // timeToDiscard leaves half of the request's remaining time for sending the response.
 func (u *upload) timeToDiscard() time.Duration {
-	ctx, limit := u.in.Context(), maxDiscard
+	ctx := u.in.Context()
+	limit := maxDiscard
 	if deadline, ok := ctx.Deadline(); ok {
 		limit = min(limit, time.Until(deadline)/2)
 	}
@@ -103,13 +118,31 @@ func (u *upload) timeToDiscard() time.Duration {
 	return limit
 }
 
+// close stops the upload, and closes the body. It may be called more than once.
+func (u *upload) close() {
+	was := u.giveUp(closed)
+	if was == unread || was == closed {
+		return
+	}
+	u.noteSpent()
+	switch {
+	case !u.isHTTP1():
+		u.closeHTTP2()
+	case was == complete: // nothing is left to wait for
+		u.source.Close()
+	default:
+		u.closeHTTP1()
+	}
+}
+
 // closeHTTP1 limits the server's Close, which waits for a pending read, and then reads up to 256 KB by itself.
 // A substitute decides for itself whether to pass the call on to the client's body.
 func (u *upload) closeHTTP1() {
 	if u.hasPendingRead() {
 		u.loan.cutReads()
 	}
-	defer time.AfterFunc(maxDiscard, u.loan.cutReads).Stop()
+	timer := time.AfterFunc(maxDiscard, u.loan.cutReads)
+	defer timer.Stop()
 	u.source.Close()
 }
 
@@ -119,15 +152,5 @@ func (u *upload) closeHTTP2() {
 	u.update(func() { u.await(func() bool { return !u.isReading }, maxSilence) })
 	if u.hasPendingRead() {
 		u.loan.cutReads()
-	}
-}
-
-// Abandon ends the upload of a request r that has failed for good, before its error is written to w. httputil would
-// close the body too, but without a limit. Nothing is discarded, since a middleware that hides Close may still retry.
-func Abandon(w http.ResponseWriter, r *http.Request) {
-	if u := uploadOf(r); u != nil && u.isHTTP1() && !u.is(complete) {
-		u.claim()
-		u.end(requestIsOver)
-		w.Header().Set("Connection", "close")
 	}
 }

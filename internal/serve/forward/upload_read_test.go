@@ -1,0 +1,151 @@
+package forward_test
+
+// What a second attempt gets of an upload.
+
+import (
+	"bytes"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"net/http/httptest"
+	"net/http/httputil"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/readdress/readdress/internal/serve/forward"
+	"github.com/readdress/readdress/internal/test/testseed"
+)
+
+// countBytes answers with the length of an upload that looks whole.
+func countBytes(w http.ResponseWriter, r *http.Request) {
+	n, err := io.Copy(io.Discard, r.Body)
+	if err != nil {
+		panic(http.ErrAbortHandler)
+	}
+	fmt.Fprint(w, n)
+}
+
+// hangingUpAfter returns a backend that reads so many bytes of an upload, and sends no response.
+func hangingUpAfter(t *testing.T, limit int64) network {
+	return serveRaw(t, func(_ net.Conn, r *http.Request) bool {
+		io.CopyN(io.Discard, r.Body, limit)
+		return false
+	})
+}
+
+func TestASecondAttemptNeverTakesTheRestForTheWhole(t *testing.T) {
+	const pieces = 30
+	for name, middleware := range middlewares {
+		for _, version := range []int{1, 2} {
+			for _, limit := range []int64{10, 500_000, 2_000_000} {
+				simulate(t, fmt.Sprint(name, ", ", version, ", ", limit), func(t *testing.T) {
+					proxy, first := proxyTo(hangingUpAfter(t, limit), 1)
+					_, second := proxyTo(serveFunc(t, countBytes), 1)
+					proxy.Transport = secondChance{first, second}
+					front, nextRecord := observe(t, new(http.Server), middleware(proxy))
+					go front.post(version, dripping(t, pieces, 10*time.Millisecond), -1)
+					assert.Equal(t, http.StatusBadGateway, nextRecord().Status)
+				})
+			}
+		}
+	}
+}
+
+// storing is a transport that reads the body into memory, and gives each attempt a copy.
+type storing struct{ first, second http.RoundTripper }
+
+func (s storing) RoundTrip(r *http.Request) (*http.Response, error) {
+	stored, err := io.ReadAll(r.Body)
+	if err != nil {
+		return nil, err
+	}
+	send := func(next http.RoundTripper) (*http.Response, error) {
+		attempt := r.Clone(r.Context())
+		attempt.Body = io.NopCloser(bytes.NewReader(stored))
+		return next.RoundTrip(attempt)
+	}
+	res, err := send(s.first)
+	if err != nil {
+		return send(s.second)
+	}
+	return res, nil
+}
+
+func TestATransportThatStoresAnUploadCanRepeatAHalfSentOne(t *testing.T) {
+	simulate(t, "", func(t *testing.T) {
+		proxy, first := proxyTo(hangingUpAfter(t, 10), 1)
+		_, second := proxyTo(serveFunc(t, countBytes), 1)
+		proxy.Transport = storing{first, second}
+		res, err := serve(t, &http.Server{Handler: proxy}).post(1, dripping(t, 30, 0), -1)
+		require.NoError(t, err)
+		page, _ := io.ReadAll(res.Body)
+		assert.Equal(t, "1200000", string(page))
+	})
+}
+
+// uploadFor returns what the transport would get for a chunked body whose Close a middleware has hidden.
+func uploadFor(body io.Reader) io.ReadCloser {
+	in := httptest.NewRequest("POST", "/", nil)
+	in.Body = io.NopCloser(body)
+	in.ContentLength = -1
+	pr := &httputil.ProxyRequest{In: in, Out: in.Clone(in.Context())}
+	forward.WrapUpload(pr)
+	return pr.Out.Body
+}
+
+func TestAStoredBodyCanBeReadAgainOnceItIsRewound(t *testing.T) {
+	stored := strings.NewReader("order")
+	body := uploadFor(stored)
+	for _, closes := range []bool{false, true, true} { // a signer does not close it, but an attempt does
+		got, err := io.ReadAll(body)
+		require.NoError(t, err)
+		assert.Equal(t, "order", string(got))
+		if closes {
+			body.Close()
+		}
+		stored.Seek(0, io.SeekStart)
+	}
+}
+
+func TestACloseDuringTheLastReadCountsForTheNextAttempt(t *testing.T) {
+	simulate(t, "", func(t *testing.T) {
+		from, to := io.Pipe()
+		body := uploadFor(from)
+		go io.Copy(io.Discard, body)
+		io.WriteString(to, "order")
+		synctest.Wait()
+		go body.Close()
+		synctest.Wait()
+		to.Close()
+		synctest.Wait()
+		_, err := io.ReadAll(body)
+		assert.ErrorContains(t, err, "another backend has read")
+	})
+}
+
+// Each attempt makes some reads, and then calls Close. One that sees the end has got all of the body.
+func TestNoSeriesOfAttemptsSeesTheEndOfAPart(t *testing.T) {
+	random := testseed.Rand(t, 234, 1)
+	for range 2000 {
+		size := []int{0, 1, 100_000, 400_000}[random.IntN(4)]
+		body := uploadFor(io.LimitReader(zeros{}, int64(size)))
+		for range 4 {
+			limit := []int64{0, 1, 100_000, 1 << 20}[random.IntN(4)]
+			n, err := io.CopyN(io.Discard, body, limit)
+			if err == io.EOF {
+				require.EqualValues(t, size, n)
+			}
+			body.Close()
+		}
+	}
+}
+
+type zeros struct{}
+
+func (zeros) Read(p []byte) (int, error) { return len(p), nil }
