@@ -12,10 +12,17 @@ import (
 )
 
 // A pause of the client or of the backend may mean that it is waiting for the answer to move.
-const clientLull, backendLull = 500 * time.Millisecond, 100 * time.Millisecond
+const (
+	clientLull  = 500 * time.Millisecond
+	backendLull = 100 * time.Millisecond
+)
 
 // A client that reads nothing keeps its page in memory, at almost no cost to itself. So only a few pages can be large.
-const maxHeldPage, maxSmallPage, maxLargePages = 1 << 20, 32 << 10, 64
+const (
+	maxHeldPage   = 1 << 20
+	maxSmallPage  = 32 << 10
+	maxLargePages = 64
+)
 
 var largePages atomic.Int32 // how many are held, by all proxies
 
@@ -59,9 +66,16 @@ func (u *upload) finishBeforeTunnel() bool {
 
 // treat takes the steps that answer_choice.go chooses, until the early answer res can be sent.
 func (u *upload) treat(res *http.Response) (err error) {
-	s := situation{status: res.StatusCode, pageLength: res.ContentLength, isStreamWanted: res.Header.Get("Connection") == "close"}
-	s.uploadLength, s.isLastRequest, s.expects100 = u.length, u.in.Close, expects100(u.in)
-	answer, deadline := &earlyAnswer{upload: u, body: res.Body}, time.Now().Add(u.timeToDiscard())
+	s := situation{
+		status:         res.StatusCode,
+		pageLength:     res.ContentLength,
+		uploadLength:   u.length,
+		isStreamWanted: res.Header.Get("Connection") == "close",
+		isLastRequest:  u.in.Close,
+		expects100:     expects100(u.in),
+	}
+	deadline := time.Now().Add(u.timeToDiscard())
+	answer := &earlyAnswer{upload: u, body: res.Body}
 	res.Body = answer
 	u.update(func() { u.hasOpenAnswer = true })
 	isUploadOver := func() bool { return u.is(complete) || time.Now().After(deadline) }
@@ -101,7 +115,9 @@ func (u *upload) awaitEnd(deadline time.Time) outcome {
 	u.Lock()
 	defer u.Unlock()
 	for u.stage != complete {
-		total, wasReading, pause := u.total, u.isReading, backendLull
+		total := u.total
+		wasReading := u.isReading
+		pause := backendLull
 		if wasReading {
 			pause = clientLull
 		}

@@ -12,7 +12,10 @@ import (
 )
 
 // The buffers of a socket empty in large steps, so a peer that reads 16 KB a second can take nothing for over a minute.
-const defaultSenderPause, defaultReceiverPause = time.Minute, 10 * time.Minute
+const (
+	defaultSenderPause   = time.Minute
+	defaultReceiverPause = 10 * time.Minute
+)
 
 const never = time.Duration(math.MaxInt64)
 

@@ -60,15 +60,20 @@ type exchange struct {
 }
 
 func newExchange(s Sender, r *http.Request) *exchange {
-	s.MaxSenderPause, s.MaxReceiverPause = cmp.Or(s.MaxSenderPause, defaultSenderPause), cmp.Or(s.MaxReceiverPause, defaultReceiverPause)
-	x, ctx := &exchange{Sender: s, given: r, sent: *r, began: time.Now()}, r.Context()
+	s.MaxSenderPause = cmp.Or(s.MaxSenderPause, defaultSenderPause)
+	s.MaxReceiverPause = cmp.Or(s.MaxReceiverPause, defaultReceiverPause)
+	ctx := r.Context()
+	x := &exchange{Sender: s, given: r, sent: *r, began: time.Now()}
 	x.state = state{request: done, hasServer: ctx.Value(http.ServerContextKey) != nil, isHTTP1: r.ProtoMajor < 2}
 	x.sent.Close = r.Close || takeSuspect(s.Transport, r)
 	if hasBody(r) {
 		ctx = x.addRequestBody() // which sets hooks of the trace too
 	}
 	x.installTrace(ctx)
-	x.update(func() { x.dueAt, x.timer = defaultSenderPause, time.AfterFunc(defaultSenderPause, x.tick) })
+	x.update(func() {
+		x.dueAt = defaultSenderPause
+		x.timer = time.AfterFunc(x.dueAt, x.tick)
+	})
 	return x
 }
 
@@ -78,7 +83,8 @@ func (x *exchange) installTrace(ctx context.Context) {
 	x.trace.GotFirstResponseByte = x.gotFirstByte
 	x.sent = *x.sent.WithContext(httptrace.WithClientTrace(ctx, &x.trace))
 	x.trace.Got1xxResponse = x.Interim
-	x.outerGotConn, x.trace.GotConn = x.trace.GotConn, x.gotConn // a pool has one too, and joining them would allocate
+	x.outerGotConn = x.trace.GotConn // a pool has one too, and joining them would allocate
+	x.trace.GotConn = x.gotConn
 }
 
 func (x *exchange) run() (*http.Response, error) {
@@ -99,7 +105,9 @@ func (x *exchange) run() (*http.Response, error) {
 		if res.ProtoMajor == 1 {
 			x.response.conn = x.use.conn
 		}
-		x.state.response, x.state.responseHasLength, x.state.isRefusal = writing, res.ContentLength >= 0, res.StatusCode > 299
+		x.state.response = writing
+		x.state.responseHasLength = res.ContentLength >= 0
+		x.state.isRefusal = res.StatusCode > 299
 	})
 	if res.StatusCode == http.StatusSwitchingProtocols { // a tunnel has no clock, and any upload goes on
 		x.advanceResponse(done)

@@ -15,16 +15,19 @@ import (
 
 // IsolateConnection keeps pr.Out from leaving its connection to the backend in a state that the next client must not find.
 func IsolateConnection(pr *httputil.ProxyRequest) {
-	out, login := pr.Out, LoginOf(pr.Out.Header)
+	out := pr.Out
+	login := LoginOf(out.Header)
 	if pr.In.Close && login == BeginsLogin {
 		*out = *out.WithContext(context.WithValue(out.Context(), closingKey{}, true))
 	}
 	header, closes := CloseAfterOffer(out.Header, out.ContentLength != 0)
 	if login == MayLogIn {
-		header, closes = withClose(out.Header), true
+		header = withClose(out.Header)
+		closes = true
 	}
 	if closes {
-		out.Header["Connection"], out.Close = header["Connection"], true
+		out.Header["Connection"] = header["Connection"]
+		out.Close = true
 	}
 }
 

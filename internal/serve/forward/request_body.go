@@ -40,7 +40,10 @@ type requestBody struct {
 	kept         []byte // at most maxReplay bytes, and only for HTTP/2
 }
 
-const maxReplay, maxWaitForLastRead = 64 << 10, 100 * time.Millisecond
+const (
+	maxReplay          = 64 << 10
+	maxWaitForLastRead = 100 * time.Millisecond
+)
 
 // addRequestBody returns the context for the request that is sent.
 func (x *exchange) addRequestBody() context.Context {
@@ -54,12 +57,16 @@ func (x *exchange) addRequestBody() context.Context {
 		u.latest.Store(x)
 	}
 	if expects100(r) {
-		b.invitation, x.trace.Got100Continue = asked, b.gotInvitation
+		b.invitation = asked
+		x.trace.Got100Continue = b.gotInvitation
 	}
 	x.trace.WroteHeaders = func() { x.update(func() { b.isRepeatable = b.isRepeatable && x.use.isHTTP2 }) }
 	x.trace.WroteRequest = b.wroteRequest
-	x.request, x.sent.Body, x.sent.GetBody = b, b, b.rewind
-	x.state.request, x.state.requestHasLength = waiting, r.ContentLength > 0
+	x.request = b
+	x.sent.Body = b
+	x.sent.GetBody = b.rewind
+	x.state.request = waiting
+	x.state.requestHasLength = r.ContentLength > 0
 	return ctx
 }
 
@@ -68,7 +75,8 @@ func (b *requestBody) Read(p []byte) (int, error) {
 	b.x.move(func() {
 		b.awaitLeaveToRead()
 		if b.custody == withTransport {
-			source, b.x.state.request = b.source, reading
+			source = b.source
+			b.x.state.request = reading
 		}
 	})
 	if source == nil {
@@ -76,7 +84,8 @@ func (b *requestBody) Read(p []byte) (int, error) {
 	}
 	n, err := source.Read(p)
 	b.x.move(func() {
-		b.x.state.request, b.invitation = writing, settled
+		b.x.state.request = writing
+		b.invitation = settled
 		b.isRepeatable = b.isRepeatable && b.x.use.isHTTP2 && len(b.kept)+n <= maxReplay
 		if b.isRepeatable {
 			b.kept = append(b.kept, p[:n]...)
@@ -109,7 +118,9 @@ func (b *requestBody) rewind() (io.ReadCloser, error) {
 	if !b.isRepeatable || mayLoseBytes {
 		return nil, errNotRepeatable
 	}
-	b.source, b.custody, b.kept = io.MultiReader(bytes.NewReader(b.kept), b.source), withTransport, nil
+	b.source = io.MultiReader(bytes.NewReader(b.kept), b.source)
+	b.kept = nil
+	b.custody = withTransport
 	x.state.request = waiting
 	return b, nil
 }
@@ -117,7 +128,8 @@ func (b *requestBody) rewind() (io.ReadCloser, error) {
 // noteAnswer is called when the transport has returned a response.
 func (b *requestBody) noteAnswer(status int) {
 	b.x.update(func() {
-		b.isRepeatable, b.kept = false, nil
+		b.isRepeatable = false
+		b.kept = nil
 		b.noteFinalStatus(status)
 	})
 	// The response can overtake the transport's first read, so claim the upload now, unless a wrapper may never read it.

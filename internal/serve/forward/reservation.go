@@ -11,7 +11,10 @@ import (
 // In NTLM, a backend answers the first message with a 401 and a challenge, and accepts the last message only on that
 // connection. An http.Transport cannot reserve one, so each login gets a transport of its own. Anybody can begin a login,
 // so each connection of a client has only one, which ends when its time is over, or when maxLogins later ones have begun.
-const maxWaitForLogin, maxLogins = 10 * time.Second, 1024
+const (
+	maxWaitForLogin = 10 * time.Second
+	maxLogins       = 1024
+)
 
 var (
 	reservations sync.Map                               // the *reservation of each unfinished login, by its loginKey
@@ -60,7 +63,8 @@ func (s Sender) sendLogin(r *http.Request, login Login) (*http.Response, error) 
 
 func (s Sender) beginLogin(r *http.Request, key loginKey) (*http.Response, error) {
 	reserved := &reservation{key, s.Transport.Clone()}
-	reserved.IdleConnTimeout, reserved.Protocols = maxWaitForLogin, new(http.Protocols)
+	reserved.IdleConnTimeout = maxWaitForLogin
+	reserved.Protocols = new(http.Protocols)
 	reserved.Protocols.SetHTTP1(true)
 	if reserved.TLSClientConfig != nil {
 		reserved.TLSClientConfig.NextProtos = nil // where the original has added h2

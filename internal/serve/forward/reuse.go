@@ -73,7 +73,9 @@ type destination struct {
 
 // suspectIfSilent is called under the lock when x has failed. In HTTP/1, that has ended the socket.
 func (x *exchange) suspectIfSilent() {
-	if key, use := (destination{x.Transport, x.given.URL.Host}), x.use; use.isSuspect() && time.Since(x.began) >= time.Second {
+	use := x.use
+	if use.isSuspect() && time.Since(x.began) >= time.Second {
+		key := destination{x.Transport, x.given.URL.Host}
 		suspects.Store(key, use)
 		context.AfterFunc(use.socket.life, func() { suspects.CompareAndDelete(key, use) })
 	}

@@ -12,7 +12,11 @@ import (
 	"github.com/readdress/readdress/internal/serve/httpedit"
 )
 
-const maxWaitForDial, maxWaitForRead, maxWaitForWrite = 10 * time.Second, time.Second, 100 * time.Millisecond
+const (
+	maxWaitForDial  = 10 * time.Second
+	maxWaitForRead  = time.Second
+	maxWaitForWrite = 100 * time.Millisecond
+)
 
 // Dial is the DialContext of a proxy's transport.
 func Dial(ctx context.Context, network, address string) (net.Conn, error) {
