@@ -20,7 +20,8 @@ import (
 //   - It allows 10 seconds each for dialing and for the TLS handshake. The wait for a response's header has no limit,
 //     so set ResponseHeaderTimeout if you want one. That begins only when the whole request has been sent.
 //   - It keeps up to 1,024 idle connections to each host, where [http.DefaultTransport] keeps two. It keeps them for
-//     1.5 seconds, because a POST is lost if its backend closes the connection first.
+//     a minute. A POST is lost if its backend closes the connection first, so only a GET or HEAD without a body uses an HTTP/1
+//     connection that has been idle for over 1.5 seconds. If you set another IdleConnTimeout, that holds for all requests.
 //   - It speaks HTTP/2 over TLS, even if you set TLSClientConfig. For a plain gRPC backend, set Protocols.
 //   - It gives a backend one second to refuse an upload with "Expect: 100-continue" before the body is sent.
 //   - Its DialContext wraps each connection, to notice a hang-up during an upload, bytes behind the end of a response, and
@@ -36,7 +37,7 @@ func NewProxyTransport() *ProxyTransport {
 		TLSHandshakeTimeout:   10 * time.Second,
 		DisableCompression:    true,
 		MaxIdleConnsPerHost:   1024,
-		IdleConnTimeout:       1500 * time.Millisecond,
+		IdleConnTimeout:       forward.DefaultIdleConnTimeout,
 		ForceAttemptHTTP2:     true,
 		ExpectContinueTimeout: time.Second,
 	}}

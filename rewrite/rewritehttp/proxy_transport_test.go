@@ -71,7 +71,7 @@ func TestProxyTransportHasTheDocumentedSettings(t *testing.T) {
 	assert.Zero(t, transport.ResponseHeaderTimeout)
 	assert.Zero(t, transport.MaxIdleConns)
 	assert.Equal(t, 1024, transport.MaxIdleConnsPerHost)
-	assert.Equal(t, 1500*time.Millisecond, transport.IdleConnTimeout)
+	assert.Equal(t, time.Minute, transport.IdleConnTimeout)
 	assert.Equal(t, 10*time.Second, transport.TLSHandshakeTimeout)
 	assert.Equal(t, time.Second, transport.ExpectContinueTimeout)
 }

@@ -105,7 +105,7 @@ func (x *exchange) tick() {
 		loanOf(x.given.Context()).cut((*http.ResponseController).SetWriteDeadline)
 	}
 	if x.request != nil {
-		x.request.cancel(verdict)
+		x.cancel(verdict)
 	}
 	if s.response == reading && x.response.conn != nil {
 		x.response.conn.Close()

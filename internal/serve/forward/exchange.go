@@ -28,13 +28,14 @@ func (s Sender) Send(r *http.Request) (*http.Response, error) {
 	return s.send(r)
 }
 
-// send repeats a request that only reads if it has got a surplus, which reuse.go describes.
+// send repeats a request that has avoided a stale connection, and one that only reads if it has got a surplus. idle.go and
+// reuse.go explain those words. Each repetition has used up one such connection.
 func (s Sender) send(r *http.Request) (*http.Response, error) {
-	const maxTries = 5 // each of which uses up one of the connections that have a surplus
-	mayRepeat := !hasBody(r) && (r.Method == http.MethodGet || r.Method == http.MethodHead)
+	const maxTries = 5 // after a surplus, since the backend may make a new one each time
 	for try := 1; ; try++ {
 		res, err := newExchange(s, r).run()
-		if err != errSurplus || !mayRepeat || try == maxTries {
+		mayRepeat := err == errStale || err == errSurplus && onlyReads(r) && try < maxTries
+		if !mayRepeat {
 			return res, err
 		}
 	}
@@ -47,6 +48,7 @@ type exchange struct {
 	sent         http.Request  // the copy that the transport gets
 	trace        httptrace.ClientTrace
 	outerGotConn func(httptrace.GotConnInfo) // the hook of the given request, or nil
+	cancel       context.CancelCauseFunc     // of the request that is sent; nil if that only reads
 	began        time.Time                   // from which the other times are counted
 	request      *requestBody                // nil if there is none
 	response     responseBody                // set once, before state.response leaves waiting
@@ -66,8 +68,11 @@ func newExchange(s Sender, r *http.Request) *exchange {
 	x := &exchange{Sender: s, given: r, sent: *r, began: time.Now()}
 	x.state = state{request: done, hasServer: ctx.Value(http.ServerContextKey) != nil, isHTTP1: r.ProtoMajor < 2}
 	x.sent.Close = r.Close || takeSuspect(s.Transport, r)
+	if !onlyReads(r) {
+		ctx, x.cancel = context.WithCancelCause(ctx)
+	}
 	if hasBody(r) {
-		ctx = x.addRequestBody() // which sets hooks of the trace too
+		x.addRequestBody() // which sets hooks of the trace too
 	}
 	x.installTrace(ctx)
 	x.update(func() {
@@ -89,11 +94,11 @@ func (x *exchange) installTrace(ctx context.Context) {
 
 func (x *exchange) run() (*http.Response, error) {
 	res, err := x.Transport.RoundTrip(&x.sent)
-	if x.holds(func() bool { return x.use.hasSurplus }) {
+	if fault := x.faultOfConnection(); fault != nil { // which is why the transport has failed, or makes its response void
 		if err == nil {
 			res.Body.Close()
 		}
-		err = errSurplus
+		err = fault
 	}
 	if err != nil {
 		x.update(x.suspectIfSilent)
@@ -135,6 +140,9 @@ func (x *exchange) end() {
 	x.timer.Stop()
 	if x.request != nil {
 		x.request.end()
+	}
+	if x.cancel != nil {
+		x.cancel(nil)
 	}
 }
 

@@ -19,6 +19,7 @@ var (
 	errFullBackend   = errors.New("rewritehttp: the backend has stopped taking the upload")
 	errHungUp        = errors.New("rewritehttp: the backend has hung up during the upload")
 	errSurplus       = errors.New("rewritehttp: the backend has sent more than its last response declared")
+	errStale         = errors.New("rewritehttp: the connection has been idle for too long")
 	errNotRepeatable = errors.New("rewritehttp: the backend has ended its connection, and the request cannot be sent again")
 	errSpent         = errors.New("rewritehttp: another backend has read the request's body")
 	errStopped       = errors.New("rewritehttp: the request's body has been given up before its end")

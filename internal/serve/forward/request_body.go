@@ -2,7 +2,6 @@ package forward
 
 import (
 	"bytes"
-	"context"
 	"io"
 	"net/http/httptrace"
 	"time"
@@ -16,7 +15,7 @@ type custody int8
 const (
 	withTransport custody = iota
 	givenBack             // by Close, or taken back at the end of the exchange; rewind leads back to withTransport
-	released              // Close has been passed on, for good
+	released              // for good: Close has been passed on, or the next exchange has got the body
 )
 
 // A requestBody tells the clock who is waited for. Between two reads, the transport is writing to the backend.
@@ -29,8 +28,7 @@ const (
 //	interrupt      the clock, when it has given up     ends a read from the client that is pending
 type requestBody struct {
 	x      *exchange
-	upload *upload                 // nil if there is none
-	cancel context.CancelCauseFunc // of the request that is sent
+	upload *upload // nil if there is none
 
 	// These are guarded by the lock of x.
 	source       io.Reader // the body of the given request, after any bytes that are being repeated
@@ -45,11 +43,10 @@ const (
 	maxWaitForLastRead = 100 * time.Millisecond
 )
 
-// addRequestBody returns the context for the request that is sent.
-func (x *exchange) addRequestBody() context.Context {
+// addRequestBody puts a requestBody into the request that is sent.
+func (x *exchange) addRequestBody() {
 	r := x.given
-	ctx, cancel := context.WithCancelCause(r.Context())
-	b := &requestBody{x: x, source: r.Body, cancel: cancel, isRepeatable: true}
+	b := &requestBody{x: x, source: r.Body, isRepeatable: true}
 	// The caller's transport may have wrapped the upload. If the address differs too, it is sending a mirror instead.
 	u := uploadOf(r)
 	if isSameUpload := u != nil && (r.Body == u || r.URL.Host == u.address); isSameUpload {
@@ -67,7 +64,6 @@ func (x *exchange) addRequestBody() context.Context {
 	x.sent.GetBody = b.rewind
 	x.state.request = waiting
 	x.state.requestHasLength = r.ContentLength > 0
-	return ctx
 }
 
 func (b *requestBody) Read(p []byte) (int, error) {
@@ -180,7 +176,6 @@ func (b *requestBody) end() {
 		}
 		u.readyForNextAttempt()
 	}
-	b.cancel(nil)
 }
 
 func (b *requestBody) interrupt() {

@@ -25,12 +25,30 @@ type socketUse struct {
 	socket              *socket // below conn, or nil
 	reads               uint64
 	isHTTP2, hasSurplus bool
+	isStale             bool // and so has not been used; see idle.go
 }
 
 func (u socketUse) hasReadNothing() bool { return u.socket != nil && u.socket.reads.Load() == u.reads }
 
+// faultOfConnection returns why the connection of x was unfit for it, or nil.
+func (x *exchange) faultOfConnection() error {
+	x.Lock()
+	defer x.Unlock()
+	switch {
+	case x.use.isStale:
+		return errStale
+	case x.use.hasSurplus:
+		return errSurplus
+	}
+	return nil
+}
+
 // gotConn is a hook of the trace. It is called again if the transport repeats the request.
 func (x *exchange) gotConn(info httptrace.GotConnInfo) {
+	if x.mustAvoid(info) {
+		x.avoid(info.Conn)
+		return // without the outer hook, from which a pool would conclude that the server may have got the request
+	}
 	use := socketUse{conn: info.Conn, socket: socketOf(info.Conn), isHTTP2: x.speaksHTTP2(info.Conn)}
 	if use.socket != nil {
 		use.reads = use.socket.reads.Load()

@@ -19,6 +19,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/assert"
+
+	"github.com/readdress/readdress/internal/serve/forward"
 )
 
 func outcome(h http.Handler, r *http.Request) string {
@@ -89,8 +91,7 @@ func TestOnlyADeadHTTP2ConnectionIsGivenUp(t *testing.T) {
 					<-r.Context().Done()
 				}
 			}))
-			proxy, transport := proxyTo(relay, 2)
-			transport.IdleConnTimeout = time.Minute // without TLS, net/http dials in vain once in that time
+			proxy, _ := proxyTo(relay, 2)
 			get := func(path string) string {
 				defer synctest.Wait()
 				ctx, cancel := context.WithTimeout(t.Context(), c.patience)
@@ -122,7 +123,7 @@ func TestAPostSurvivesAnHTTP2ConnectionThatExpires(t *testing.T) {
 		var arrivals counter
 		proxy, _ := proxyTo(serveFunc(t, countingEcho(&arrivals)), 2)
 		outcome(proxy, httptest.NewRequest("GET", "/", nil))
-		delay := sync.OnceFunc(func() { time.Sleep(2 * time.Second) })
+		delay := sync.OnceFunc(func() { time.Sleep(2 * forward.DefaultIdleConnTimeout) })
 		ctx := httptrace.WithClientTrace(t.Context(), &httptrace.ClientTrace{GotConn: func(httptrace.GotConnInfo) { delay() }})
 		assert.Equal(t, "200 order", outcome(proxy, httptest.NewRequestWithContext(ctx, "POST", "/", strings.NewReader("order"))))
 		assert.Equal(t, 1, arrivals.of("order"))

@@ -204,7 +204,7 @@ func TestTheLogOfA502Or504(t *testing.T) {
 func TestTheDefaultTimeLimits(t *testing.T) {
 	transport := rewritehttp.NewProxyTransport()
 	assert.Equal(t, 10*time.Second, transport.TLSHandshakeTimeout)
-	assert.Equal(t, 1500*time.Millisecond, transport.IdleConnTimeout)
+	assert.Equal(t, time.Minute, transport.IdleConnTimeout)
 	assert.Zero(t, transport.ResponseHeaderTimeout)
 }
 

@@ -126,7 +126,6 @@ func adjustTransport(proxy *httputil.ReverseProxy, roots *x509.CertPool) {
 
 func speakH2C(proxy *httputil.ReverseProxy, server *http.Server) {
 	h2c := rewritehttp.NewProxyTransport()
-	h2c.IdleConnTimeout = time.Minute // net/http dials once in this time, even if the connection is busy
 	h2c.Protocols = new(http.Protocols)
 	h2c.Protocols.SetUnencryptedHTTP2(true) // and no HTTP/1, so use it only for such backends
 	proxy.Transport = h2c
