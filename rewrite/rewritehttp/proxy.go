@@ -35,7 +35,7 @@ import (
 //     [Middleware] or routehttp.Route, the outermost first.
 //  4. It replaces or removes [the headers by which a client could speak for it], such as X-Forwarded-For.
 //     X-Forwarded-Host does not follow a Forward rule for the Host.
-//  5. It withdraws an offer to upgrade to h2c, because the requests in that tunnel would pass no guard.
+//  5. It withdraws an offer to upgrade to HTTP or TLS, such as h2c or TLS/1.2, because the requests in that tunnel would pass no guard.
 //
 // A request is refused if its Connection header names another of its headers that is not hop-by-hop, because
 // a middleware may have set that one. For the same reason, the values of trailers are not forwarded. After a login

@@ -27,7 +27,7 @@ func prepare(pr *httputil.ProxyRequest, target *url.URL) {
 		return
 	}
 	replaceForwarded(pr)
-	withdrawH2C(pr.Out.Header)
+	withdrawOfferOfHTTP(pr.Out.Header)
 	forward.IsolateConnection(pr)
 	forward.WrapUpload(pr)
 	*pr.Out = *pr.Out.WithContext(notes.Begin(pr.Out, "", pr.Out.URL))
@@ -68,10 +68,9 @@ func checkRequest(pr *httputil.ProxyRequest) error {
 	return nil
 }
 
-// withdrawH2C removes an offer to upgrade to HTTP/2, whose tunnel would pass no rule. httputil has left at most one.
-func withdrawH2C(header http.Header) {
-	isH2C := func(offer string) bool { return strings.EqualFold(strings.TrimSpace(offer), "h2c") }
-	if offers := header["Upgrade"]; len(offers) > 0 && slices.ContainsFunc(strings.Split(offers[0], ","), isH2C) {
+// withdrawOfferOfHTTP removes an offer to upgrade whose tunnel would pass no rule. httputil has left at most one line of it.
+func withdrawOfferOfHTTP(header http.Header) {
+	if offers := header["Upgrade"]; len(offers) > 0 && forward.OffersHTTP(offers[0]) {
 		delete(header, "Upgrade")
 		delete(header, "Connection")
 	}

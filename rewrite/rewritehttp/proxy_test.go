@@ -154,11 +154,14 @@ func TestNewProxyReplacesTheForwardingHeaders(t *testing.T) {
 	}
 }
 
-func TestNewProxyWithdrawsOnlyTheUpgradeToH2C(t *testing.T) {
+func TestNewProxyWithdrawsOnlyAnUpgradeToHTTPOrTLS(t *testing.T) {
 	proxy := newProxy("http://web", func(w http.ResponseWriter, r *http.Request) {
 		fmt.Fprint(w, r.Header["Connection"], r.Header["Upgrade"])
 	})
-	for offer, want := range map[string]string{"h2c": "[] []", "websocket, H2C": "[] []", "websocket": "[Upgrade] [websocket]"} {
+	for offer, want := range map[string]string{
+		"h2c": "[] []", "websocket, H2C": "[] []", "h2": "[] []", "HTTP/2.0": "[] []", "TLS/1.2": "[] []", "TLS/1.0, HTTP/1.1": "[] []",
+		"websocket": "[Upgrade] [websocket]", "SPDY/3.1": "[Upgrade] [SPDY/3.1]",
+	} {
 		r := read(t, "GET /")
 		r.Header = http.Header{"Connection": {"Upgrade"}, "Upgrade": {offer}}
 		assert.Equal(t, want, outcome(proxy, r), offer)

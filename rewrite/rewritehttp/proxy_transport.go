@@ -23,6 +23,7 @@ import (
 //     a minute. A POST is lost if its backend closes the connection first, so only a GET or HEAD without a body uses an HTTP/1
 //     connection that has been idle for over 1.5 seconds. If you set another IdleConnTimeout, that holds for all requests.
 //   - It speaks HTTP/2 over TLS, even if you set TLSClientConfig. For a plain gRPC backend, set Protocols.
+//     An offer to upgrade, as to SPDY, goes to an https backend on an HTTP/1 connection of its own.
 //   - It gives a backend one second to refuse an upload with "Expect: 100-continue" before the body is sent.
 //   - Its DialContext wraps each connection, to notice a hang-up during an upload, bytes behind the end of a response, and
 //     HTTP/2 that has been dead for a request of a second or more. Yours has to call it, and to return that connection or a

@@ -6,6 +6,7 @@ import (
 	"crypto/tls"
 	"crypto/x509"
 	"fmt"
+	"net"
 	"net/http"
 	"net/http/httptest"
 	"net/url"
@@ -89,26 +90,36 @@ func TestProxyTransportSpeaksHTTP2WithOwnRoots(t *testing.T) {
 	assert.Equal(t, "HTTP/2.0", outcome(proxy, read(t, "GET /")))
 }
 
-func TestOtherUpgradesOverTLSNeedHTTP1(t *testing.T) {
+func TestAnOfferToUpgradeReachesAnHTTPSBackendByHTTP1(t *testing.T) {
 	backend := httptest.NewTestServer(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		fmt.Fprint(w, r.Header.Get("Upgrade"))
+		fmt.Fprint(w, r.Proto, r.Header["Upgrade"])
 	}))
+	closed := make(chan struct{}, 10)
+	backend.Config.ConnState = func(_ net.Conn, state http.ConnState) {
+		if state == http.StateClosed {
+			closed <- struct{}{}
+		}
+	}
 	backend.TLS = &tls.Config{NextProtos: []string{"h2", "http/1.1"}}
 	backend.EnableHTTP2 = true
 	backend.StartTLS()
-	onlyHTTP1 := new(http.Protocols)
-	onlyHTTP1.SetHTTP1(true)
-	for protocols, want := range map[*http.Protocols]string{nil: "502", onlyHTTP1: "SPDY/3.1"} {
-		transport := rewritehttp.NewProxyTransport()
-		transport.Protocols, transport.TLSClientConfig = protocols, &tls.Config{RootCAs: x509.NewCertPool()}
-		transport.TLSClientConfig.RootCAs.AddCert(backend.Certificate())
-		proxy := rewritehttp.NewProxy(&url.URL{Scheme: "https", Host: backend.Listener.Addr().String()})
-		proxy.Transport = transport
+	transport := rewritehttp.NewProxyTransport()
+	defer transport.CloseIdleConnections()
+	transport.TLSClientConfig = &tls.Config{RootCAs: x509.NewCertPool()}
+	transport.TLSClientConfig.RootCAs.AddCert(backend.Certificate())
+	proxy := rewritehttp.NewProxy(&url.URL{Scheme: "https", Host: backend.Listener.Addr().String()})
+	proxy.Transport = transport
+	offer := func(protocol, credentials string) string {
 		r := read(t, "GET /")
-		r.Header = http.Header{"Connection": {"Upgrade"}, "Upgrade": {"SPDY/3.1"}}
-		assert.Equal(t, want, outcome(proxy, r))
-		transport.CloseIdleConnections()
+		r.Header = http.Header{"Connection": {"Upgrade"}, "Upgrade": {protocol}, "Authorization": {credentials}}
+		return outcome(proxy, r)
 	}
+	assert.Equal(t, "HTTP/2.0[]", offer("TLS/1.2", ""))
+	assert.Equal(t, "HTTP/1.1[SPDY/3.1]", offer("SPDY/3.1", ""))
+	<-closed // the backend has declined, and no transport keeps that connection
+	assert.Equal(t, "HTTP/1.1[SPDY/3.1]", offer("SPDY/3.1", "Negotiate dGlja2V0"))
+	assert.Equal(t, "HTTP/1.1[websocket]", offer("websocket", ""))
+	assert.Equal(t, "HTTP/2.0[]", offer("h2c", ""))
 }
 
 func TestProxyBuffersAreReused(t *testing.T) {

@@ -22,7 +22,7 @@ import (
 // It is a part for a proxy that you build by hand; [NewProxy] is a whole one. Give yours a
 // [NewProxyTransport], because the default transport obeys HTTP_PROXY, and a forward proxy would
 // connect to the Host that the client has chosen. As NewProxy does, SetUpstream withdraws an offer to
-// upgrade to h2c, and closes the backend's connection after a login by NTLM, Negotiate or Kerberos. It also
+// upgrade to HTTP or TLS, and closes the backend's connection after a login by NTLM, Negotiate or Kerberos. It also
 // closes that after an offer with a body, which a backend that declines the offer may read as another request.
 // It wraps the body of an HTTP/1 request, so that [ModifyResponse] can treat an early answer.
 //
@@ -55,7 +55,7 @@ func SetUpstream(pr *httputil.ProxyRequest, target *url.URL) {
 		*pr.Out = *pr.Out.WithContext(WithInverse(pr.Out, u, u, rewrite.Result{}).Context())
 	}
 	sendTo(pr, target)
-	withdrawH2C(pr.Out.Header)
+	withdrawOfferOfHTTP(pr.Out.Header)
 	forward.IsolateConnection(pr)
 	if pr.In.ProtoMajor < 2 {
 		forward.WrapUpload(pr)

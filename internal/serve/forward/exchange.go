@@ -31,6 +31,10 @@ func (s Sender) Send(r *http.Request) (*http.Response, error) {
 // send repeats a request that has avoided a stale connection, and one that only reads if it has got a surplus. idle.go and
 // reuse.go explain those words. Each repetition has used up one such connection.
 func (s Sender) send(r *http.Request) (*http.Response, error) {
+	if needsHTTP1(s.Transport, r) {
+		s.Transport = cloneForHTTP1(s.Transport)
+		defer s.Transport.CloseIdleConnections() // which also closes one that becomes idle later
+	}
 	const maxTries = 5 // after a surplus, since the backend may make a new one each time
 	for try := 1; ; try++ {
 		res, err := newExchange(s, r).run()

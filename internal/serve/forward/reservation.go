@@ -62,13 +62,8 @@ func (s Sender) sendLogin(r *http.Request, login Login) (*http.Response, error) 
 }
 
 func (s Sender) beginLogin(r *http.Request, key loginKey) (*http.Response, error) {
-	reserved := &reservation{key, s.Transport.Clone()}
+	reserved := &reservation{key, cloneForHTTP1(s.Transport)}
 	reserved.IdleConnTimeout = maxWaitForLogin
-	reserved.Protocols = new(http.Protocols)
-	reserved.Protocols.SetHTTP1(true)
-	if reserved.TLSClientConfig != nil {
-		reserved.TLSClientConfig.NextProtos = nil // where the original has added h2
-	}
 	s.Transport = reserved.Transport
 	res, err := s.send(r)
 	if err != nil || res.StatusCode != http.StatusUnauthorized {

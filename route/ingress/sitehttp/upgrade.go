@@ -5,24 +5,22 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"strings"
 	"sync"
 	"time"
 
 	"golang.org/x/net/http/httpguts"
+
+	"github.com/readdress/readdress/internal/serve/forward"
 )
 
-// upgradeOf returns the protocols that a client offers to switch to. An offer of
-// HTTP itself is withdrawn: later requests would bypass routes and guards.
+// upgradeOf returns the protocols that a client offers to switch to. It is empty for an offer that is withdrawn.
 func upgradeOf(r *http.Request) string {
 	if !httpguts.HeaderValuesContainsToken(r.Header["Connection"], "upgrade") || r.ProtoMinor != 1 {
 		return ""
 	}
 	offer := r.Header.Get("Upgrade")
-	for _, protocol := range [...]string{"h2", "http/", "tls/"} {
-		if strings.Contains(strings.ToLower(offer), protocol) {
-			return ""
-		}
+	if forward.OffersHTTP(offer) {
+		return ""
 	}
 	return offer
 }
