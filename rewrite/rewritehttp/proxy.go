@@ -60,10 +60,12 @@ import (
 //   - 408 if the client has paused its upload for too long, or run past a read deadline. That error is a refusal too.
 //   - 413 for an [http.MaxBytesError].
 //   - 499 if the request's context was canceled, as it is when the client has left.
+//   - 500 if a handler has used up the body by parsing the form, as FormValue does, and has not put a copy back.
+//     That error matches ErrRefused too, since the backend is not to blame.
 //   - 504 for a timeout.
 //   - 502 for anything else.
 //
-// Package observehttp gets the cause of each. The last two also go to the ErrorLog, with the client's path up to any ";".
+// Package observehttp gets the cause of each. The last three also go to the ErrorLog, with the client's path up to any ";".
 //
 // [choose a handler]: https://github.com/readdress/readdress/blob/main/docs/proxies.md#choose-a-handler
 // [the recipes]: https://github.com/readdress/readdress/blob/main/docs/proxy-settings.md

@@ -67,6 +67,8 @@ func answerError(proxy *httputil.ReverseProxy, w http.ResponseWriter, r *http.Re
 func statusOfError(r *http.Request, err error) int {
 	_, isTooLarge := errors.AsType[*http.MaxBytesError](err)
 	switch {
+	case errors.Is(err, forward.ErrFormWasRead):
+		return http.StatusInternalServerError
 	case errors.Is(err, forward.ErrSlowUpload):
 		return http.StatusRequestTimeout
 	case errors.Is(err, rewrite.ErrRefused), httpcopy.RefusalOf(r) != nil:

@@ -25,6 +25,10 @@ var (
 	errStopped       = errors.New("rewritehttp: the request's body has been given up before its end")
 )
 
+// ErrFormWasRead is the program's fault, and no client's. It counts as a refusal so that a pool blames no server.
+var ErrFormWasRead = fmt.Errorf("rewritehttp: a handler has used up the body by parsing the form: "+
+	"let it call URL.Query in place of FormValue, or put a copy of the body back: %w", rewrite.ErrRefused)
+
 // IsTimeout reports whether a transport's error is a timeout.
 func IsTimeout(err error) bool {
 	failure, isOfNetwork := errors.AsType[net.Error](err)

@@ -35,6 +35,7 @@ type upload struct {
 	address string        // of the backend
 	loan    *Loan
 	began   time.Time
+	hasForm bool                     // a handler has parsed fields from the body, which therefore cannot be empty
 	latest  atomic.Pointer[exchange] // the last one that has sent it, or nil
 
 	monitor       // guards the fields below it
@@ -56,6 +57,7 @@ func WrapUpload(pr *httputil.ProxyRequest) {
 		return
 	}
 	u := &upload{in: pr.In, source: out.Body, length: out.ContentLength, address: out.URL.Host, loan: loanFor(out), began: time.Now()}
+	u.hasForm = len(pr.In.PostForm) > 0 || pr.In.MultipartForm != nil
 	stored, isStored := out.Body.(io.ReadSeeker)
 	switch {
 	case !isStored || !u.isHTTP1():

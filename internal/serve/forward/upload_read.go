@@ -72,6 +72,9 @@ func (u *upload) interpret(err error) error {
 	switch {
 	case isEmpty && isSpent(u.source):
 		return errSpent
+	case isEmpty && u.hasForm:
+		u.failure = ErrFormWasRead
+		return u.failure
 	case err == nil, err == io.EOF:
 		return err
 	case u.stage == complete && u.total > 0 && errors.Is(err, http.ErrBodyReadAfterClose):

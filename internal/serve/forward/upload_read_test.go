@@ -6,6 +6,7 @@ import (
 	"bytes"
 	"fmt"
 	"io"
+	"log"
 	"net"
 	"net/http"
 	"net/http/httptest"
@@ -20,6 +21,7 @@ import (
 
 	"github.com/readdress/readdress/internal/serve/forward"
 	"github.com/readdress/readdress/internal/test/testseed"
+	"github.com/readdress/readdress/rewrite"
 )
 
 // countBytes answers with the length of an upload that looks whole.
@@ -149,3 +151,49 @@ func TestNoSeriesOfAttemptsSeesTheEndOfAPart(t *testing.T) {
 type zeros struct{}
 
 func (zeros) Read(p []byte) (int, error) { return len(p), nil }
+
+func TestAFormThatAHandlerHasReadIsNotSentEmpty(t *testing.T) {
+	const simple, parts = "application/x-www-form-urlencoded", "multipart/form-data; boundary=b"
+	const field = "--b\r\nContent-Disposition: form-data; name=item\r\n\r\n7\r\n--b--\r\n"
+	for _, c := range []struct {
+		contentType, body string
+		isPutBack         bool
+		want              string
+	}{
+		{simple, "item=7", false, "500 Internal Server Error"},
+		{parts, field, false, "500 Internal Server Error"},
+		{simple, "item=7", true, "200 6"},
+		{parts, field, true, fmt.Sprint("200 ", len(field))},
+		{simple, "", false, "200 0"},
+		{"application/json", "{}", false, "200 2"},
+	} {
+		for _, length := range []int{-1, len(c.body)} {
+			for _, version := range []int{1, 2} {
+				simulate(t, fmt.Sprintf("%.6q %t %d %d", c.body, c.isPutBack, length, version), func(t *testing.T) {
+					var logged strings.Builder
+					proxy, _ := proxyTo(serveFunc(t, countBytes), version)
+					proxy.ErrorLog = log.New(&logged, "", 0)
+					var failure error
+					answer := proxy.ErrorHandler
+					proxy.ErrorHandler = func(w http.ResponseWriter, r *http.Request, err error) {
+						failure = err
+						answer(w, r, err)
+					}
+					r := httptest.NewRequest("POST", "/?key=1", strings.NewReader(c.body))
+					r.ProtoMajor = version
+					r.ContentLength = int64(length)
+					r.Header.Set("Content-Type", c.contentType)
+					r.FormValue("key")
+					if c.isPutBack {
+						r.Body = io.NopCloser(strings.NewReader(c.body))
+					}
+					assert.Equal(t, c.want, outcome(proxy, r))
+					if strings.HasPrefix(c.want, "500") {
+						assert.ErrorIs(t, failure, rewrite.ErrRefused)
+						assert.Contains(t, logged.String(), "put a copy of the body back")
+					}
+				})
+			}
+		}
+	}
+}
