@@ -7,6 +7,7 @@ import (
 	"net/http"
 
 	"github.com/readdress/readdress/internal/serve/httpcopy"
+	"github.com/readdress/readdress/internal/serve/httpedit"
 	"github.com/readdress/readdress/internal/serve/nilcheck"
 	"github.com/readdress/readdress/internal/serve/notes"
 	"github.com/readdress/readdress/rewrite"
@@ -37,6 +38,9 @@ import (
 //
 // next may be a [NewProxy], which runs the Forward rules of p, and whose responses are mapped once. Through the
 // Handler, a proxy anywhere behind it can drop a client that has fallen silent.
+//
+// If a middleware has preset a Content-Type and a backend sends one too, the Handler keeps only the backend's, which
+// is the last line. It keeps the first instead if that only adds parameters to the last, such as a charset.
 //
 // If next panics with [http.ErrAbortHandler], as a proxy does when its backend breaks off, the Handler resets the
 // connection of an HTTP/1.0 client, which could otherwise take the part for the whole. It does the same for a request
@@ -109,7 +113,9 @@ func (x *exchange) inverse() rewrite.Inverse { return inverseOfMount(&x.mount, x
 
 // finish makes no Inverse if a proxy has mapped everything, because after a template that would replay the rules again.
 func (x *exchange) finish(w *ResponseWriter) {
-	if w.headers.anyIn(w.Header(), &x.mount.Record) {
+	header := w.Header()
+	httpedit.KeepOneContentType(header)
+	if w.headers.anyIn(header, &x.mount.Record) {
 		w.mapHeader(inMount, x.inverse)
 	}
 }

@@ -52,8 +52,8 @@ import (
 // text/html. Some clients need a real type from the backend: with */*, a browser's XMLHttpRequest.responseXML
 // is null, and Spring's HttpHeaders.setContentType throws.
 //
-// If you add nosniff or a default type yourself, add it to the response before you call this function. If a
-// middleware presets the type instead, the header has both values. nginx and Java can then take */*, and
+// If you add nosniff or a default type yourself, add it to the response before you call this function. A type that a
+// middleware has preset yields to */* inside a [Mount] or [Handler]. Without one, the header has both values, and
 // browsers still run an upload whose preset type is text/html.
 //
 // Last, it keeps the server from discarding a part of an HTTP/1 upload whose backend answers early. If the status

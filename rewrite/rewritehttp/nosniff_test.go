@@ -78,7 +78,28 @@ func TestNewProxyGuessesNoTypeAgainstNosniff(t *testing.T) {
 	}
 }
 
-func TestAPresetTypeGainsASecondValue(t *testing.T) {
+func TestAMountLeavesOneContentType(t *testing.T) {
+	for _, c := range []struct{ preset, sent, want string }{
+		{"text/html", "image/png", "image/png"},
+		{"text/html; charset=utf-8", "text/csv", "text/csv"},
+		{"text/html; charset=utf-8", "TEXT/html", "text/html; charset=utf-8"},
+		{"text/html ;charset=utf-8", "text/html", "text/html ;charset=utf-8"},
+		{"text/html; charset=utf-8", "text/html; charset=iso-8859-1", "text/html; charset=iso-8859-1"},
+		{"text/plain; charset=iso-8859-15", "text/plain; charset=iso-8859-1", "text/plain; charset=iso-8859-1"},
+		{"application/json-seq", "application/json", "application/json"},
+		{"application/octet-stream", "", "application/octet-stream"},
+	} {
+		proxy := newProxy("http://web", sendingHeader("Content-Type", c.sent))
+		for _, handler := range []http.Handler{rewritehttp.Mount("/app", proxy), rewritehttp.Handler(nil, nil, proxy)} {
+			w := httptest.NewRecorder()
+			w.Header().Set("Content-Type", c.preset)
+			handler.ServeHTTP(w, read(t, "GET /app/file"))
+			assert.Equal(t, []string{c.want}, w.Result().Header["Content-Type"])
+		}
+	}
+}
+
+func TestAPresetTypeGainsASecondValueOnlyOutsideAMount(t *testing.T) {
 	proxy := rewritehttp.NewProxy(backendOf(t, func(w http.ResponseWriter, _ *http.Request) {
 		w.Header()["Content-Type"], w.Header()["X-Content-Type-Options"] = nil, []string{"nosniff"}
 		io.WriteString(w, "{}")
@@ -87,6 +108,11 @@ func TestAPresetTypeGainsASecondValue(t *testing.T) {
 	w.Header().Set("Content-Type", "application/json")
 	proxy.ServeHTTP(w, read(t, "GET /"))
 	assert.Equal(t, []string{"application/json", "*/*"}, w.Header()["Content-Type"])
+
+	w = httptest.NewRecorder()
+	w.Header().Set("Content-Type", "text/html")
+	rewritehttp.Mount("/", proxy).ServeHTTP(w, read(t, "GET /"))
+	assert.Equal(t, []string{"*/*"}, w.Header()["Content-Type"])
 }
 
 func TestNosniffOfTheCallerCountsIfItIsAddedFirst(t *testing.T) {
