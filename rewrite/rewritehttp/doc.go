@@ -29,7 +29,7 @@
 //
 // The table says whether each way cleans the URL, maps the response back, leaves the Forward rules of its
 // program to NewProxy, and honors a Public behind it. "By proxy" means that this happens only if the
-// request goes on to a NewProxy. For mapping back, no Mount or Handler may stand between the two.
+// request goes on to a NewProxy. For mapping back, no Mount or Handler with rules may stand between the two.
 //
 //	Way              Cleans    Maps back  Forward rules  Public
 //	Mount            yes       yes        no             yes

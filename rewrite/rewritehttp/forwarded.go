@@ -90,7 +90,7 @@ func replaceForwarded(pr *httputil.ProxyRequest) {
 		return
 	}
 	set(forwardedHost, unlessList(rec.First().Before.Host))
-	if httpcopy.PublicKinds(in).Has(rewrite.MapLocation) {
+	if httpcopy.PublicKinds(pr.Out).Has(rewrite.MapLocation) {
 		set(forwardedPrefix, unlessList(removedPrefix(rec, pr.Out)))
 	}
 }

@@ -47,7 +47,7 @@ func WithInverse(r *http.Request, client, u rewrite.URL, result rewrite.Result) 
 // writes it, or with that port and the client's https, unless the port is 80 or 443. Inside a mount, it recognizes the client's host as well.
 //
 // Behind [Handler] or [Mount], it undoes the rewrite of the innermost one and any later rewrites.
-// The outer ones are left to their own handlers.
+// The outer ones are left to their own handlers. For the request of a NewProxy, a Handler that it looks through does not count.
 //
 // # Schemes
 //

@@ -66,6 +66,22 @@ func newMapper(inverse rewrite.Inverse, at place) mapper {
 	return m
 }
 
+// defersToProxy reports whether this place has to leave a value as it is. A proxy that has looked through the place's mount
+// has decided with more knowledge, even if that was to map nothing.
+func (m *mapper) defersToProxy(mark httpcopy.Mark) bool {
+	return mark.IsOfBackend && m.record.IsLookedThrough()
+}
+
+// firstInverse returns the Inverse to try first. It is the place's own, unless that would remove a base path such as /v2 for
+// the second time. That can happen after a proxy has looked through an inner mount, because both mounts then know the base.
+func (m *mapper) firstInverse(mark httpcopy.Mark) rewrite.Inverse {
+	isFromInnerMount := mark.Origin != httpcopy.Unmapped // whereas Public marks only a path
+	if m.place == inMount && isFromInnerMount && m.record.Mount().Hop().HasBase() {
+		return inverseOfMount(m.record.Mount(), nil)
+	}
+	return m.inverse
+}
+
 // fallbackInverse returns the Inverse to try if the place's own has not mapped a path, or nil. It undoes nothing but the
 // rewrite of the nearest mount, say /shop, and so turns /login into /shop/login.
 func (m *mapper) fallbackInverse(mark httpcopy.Mark, outcome inspect.Outcome) *rewrite.Inverse {
@@ -79,7 +95,7 @@ func (m *mapper) fallbackInverse(mark httpcopy.Mark, outcome inspect.Outcome) *r
 	case m.place == inProxy && outcome == inspect.Blocked && m.isDirectlyBehindMount():
 		return new(inverseOfMount(mount, hop))
 	// A proxy marks the backend's paths as done. So this one, outside the base path such as /v2, is from a local handler.
-	case m.place == inMount && hop != nil && hop.HasBase():
+	case m.place == inMount && hop.HasBase():
 		return new(inverseOfMount(mount, nil))
 	}
 	return nil
@@ -111,8 +127,14 @@ func (m *mapper) hasLaterPlace() bool {
 	return m.record != nil && (m.place != inMount || m.goal != httpcopy.Finished)
 }
 
+// isOfBackend reports whether a value comes from a backend's own header. Only ModifyResponse and the gateway hide the upstream.
+func (m *mapper) isOfBackend(mark httpcopy.Mark) bool {
+	return mark.IsOfBackend || m.exchange.HidesUpstream
+}
+
 func (m *mapper) note(header, from, to string, mark httpcopy.Mark, outcome inspect.Outcome) {
 	if m.hasLaterPlace() {
+		mark.IsOfBackend = m.isOfBackend(mark)
 		m.results = append(m.results, httpcopy.Marked{Header: header, From: from, To: to, Mark: mark, IsDerived: outcome == inspect.Derived})
 	}
 }

@@ -18,7 +18,11 @@ import (
 // whether that comes from a backend's own header.
 func (m *mapper) mapCookie(value string) (_ string, isOfBackend bool) {
 	const header = "Set-Cookie"
-	mark, v := m.marks.of(header, value), m.inverse
+	mark := m.marks.of(header, value)
+	if m.defersToProxy(mark) {
+		return value, true
+	}
+	v := m.firstInverse(mark)
 	keepsPath := m.omitsCookiePaths || hasPublicPath(value, httpcopy.Kinds(m.exchange.Public), m.record)
 	if keepsPath {
 		mark.Path = httpcopy.Finished
@@ -37,7 +41,7 @@ func (m *mapper) mapCookie(value string) (_ string, isOfBackend bool) {
 	if fallback := m.fallbackInverse(mark, outcome); fallback != nil {
 		to, outcome = inrewrite.MapCookie(fallback.Without(rewrite.MapCookieDomain), to) // the first try has mapped the Domain
 	}
-	isOfBackend = mark.IsOfBackend || m.exchange.HidesUpstream // only ModifyResponse and the gateway set that
+	isOfBackend = m.isOfBackend(mark)
 	mapped := httpcopy.Mark{
 		Path:        m.levelAfter(mark.Path, outcome, keepsPath),
 		Origin:      min(mark.Origin, m.goal), // a Domain is done whatever has become of the Path

@@ -66,7 +66,7 @@ func (r *markReader) index(list *httpcopy.MarkList) {
 	for _, result := range list.Results {
 		key, path := identify(result.Header, result.To)
 		_, original := identify(result.Header, result.From)
-		if _, isKnown := r.marks[key]; !isKnown || result.Mark != httpcopy.Unmarked { // of two equal links, the mapped one decides
+		if _, isKnown := r.marks[key]; !isKnown || !result.IsUnmapped() { // of two equal links, the mapped one decides
 			r.marks[key] = result.Mark
 		}
 		if path == original { // an unchanged path cannot tell this value from one that a middleware has added

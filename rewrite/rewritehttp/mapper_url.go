@@ -16,6 +16,9 @@ import (
 // have left on it.
 func (m *mapper) mapURL(header, written string, mark httpcopy.Mark) string {
 	url := fillHost(written, m.record)
+	if m.defersToProxy(mark) && url == written {
+		return written
+	}
 	if url != written { // it has got the client's own host, which must not be mapped again
 		mark.Origin = httpcopy.Finished
 	}
@@ -28,7 +31,7 @@ func (m *mapper) mapURL(header, written string, mark httpcopy.Mark) string {
 		mark.Path = httpcopy.Finished
 	}
 
-	to, outcome := inrewrite.MapURL(m.withoutDoneParts(m.inverse, mark), url)
+	to, outcome := inrewrite.MapURL(m.withoutDoneParts(m.firstInverse(mark), mark), url)
 	if fallback := m.fallbackInverse(mark, outcome); fallback != nil {
 		to, outcome = inrewrite.MapURL(m.withoutDoneParts(*fallback, mark), url)
 	}

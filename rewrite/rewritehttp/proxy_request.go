@@ -87,6 +87,10 @@ func prepareURL(pr *httputil.ProxyRequest, target *url.URL) error {
 		restoreQuery(pr)
 	}
 	sendTo(pr, target)
+	hasLookedThrough := httpcopy.LookThrough(pr.Out)
+	if hasLookedThrough { // sendTo has told only the nearest mount
+		noteUpstream(pr, httpcopy.SentPath(target))
+	}
 	err = runForwardRules(pr)
 	if err != nil {
 		return err

@@ -24,11 +24,14 @@ func (rec *Record) Goal() (level Level) {
 // A Mark has the levels of one value. Its origin is the scheme and host of a URL, or the Domain of a cookie.
 type Mark struct {
 	Path, Origin Level
-	IsOfBackend  bool // it is a cookie from a backend's own header
+	IsOfBackend  bool // it comes from a backend's own header, so a proxy has decided on it
 }
 
 // Unmarked is the Mark of a value that no place has seen.
 var Unmarked = Mark{Path: Unmapped, Origin: Unmapped}
+
+// IsUnmapped reports whether no place has mapped any part of the value.
+func (m Mark) IsUnmapped() bool { return m.Path == Unmapped && m.Origin == Unmapped }
 
 // A Marked is the result of a place for one cookie or URL.
 type Marked struct {

@@ -41,10 +41,12 @@ type Hop struct {
 	Host            string // the Host header that was sent
 	Base            string // the path that was put in front of the request's, or "/"
 	Path            string // Base joined with the request's path
+
+	looksThrough bool // the proxy has looked through the mount that has this Hop
 }
 
-// HasBase reports whether a path was put in front of the request's.
-func (h *Hop) HasBase() bool { return h.Base != "/" }
+// HasBase reports whether a path was put in front of the request's. h may be nil.
+func (h *Hop) HasBase() bool { return h != nil && h.Base != "/" }
 
 // SetHop records where rewritehttp.SetUpstream sends the request. Every proxy that shares the request's
 // context overwrites the value, be it a retry or a mirror.
