@@ -35,6 +35,9 @@ import (
 // another cookie. Escaping would not help, because clients compare paths byte
 // by byte.
 //
+// Scripts of pages outside the new Path can no longer read the cookie. For a token against forged requests, package
+// rewritehttp therefore sends a second one, mapped by v.Without(MapCookiePath). A proxy of your own has to do that itself.
+//
 // For a value with a control byte other than a tab, it returns "" and true, and
 // the caller must remove the header.
 func (v Inverse) SetCookie(value string) (string, bool) {

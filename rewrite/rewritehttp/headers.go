@@ -26,6 +26,9 @@ import (
 // Other links are mapped only if they have the backend's address. It removes values that [rewrite.Inverse] rejects,
 // and Alt-Svc, which would send clients past the proxy. To offer an Alt-Svc of your own, set it after the call, or in a middleware.
 //
+// If it narrows a cookie that has Path=/, no HttpOnly, and "srf" or "SRF" in its name, it sends that a second time with Path=/,
+// so that the scripts of all pages can still read such a token. A cookie that a [rewrite.Mapping] matches gets no copy.
+//
 // If a response sets a cookie and then deletes one of that name for another Path, and both Paths become the same,
 // it removes the deletion.
 //
@@ -227,6 +230,9 @@ func (l headerList) apply(header, keep http.Header, at place, inverse func() rew
 	}
 	for _, h := range l {
 		h.apply(header, keep[h.name], &m)
+	}
+	if len(m.copies) > 0 {
+		header["Set-Cookie"] = m.withCopies(header["Set-Cookie"])
 	}
 	if len(m.results) > 0 {
 		m.record.AddMarks(m.results, m.inverse.Prefix())

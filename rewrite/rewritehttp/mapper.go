@@ -46,6 +46,8 @@ type mapper struct {
 	// the backend's own Path=/en would look mapped.
 	marks   markReader
 	results []httpcopy.Marked
+
+	copies []tokenCopy // that are still to be added to the header
 }
 
 func newMapper(inverse rewrite.Inverse, at place) mapper {

@@ -46,6 +46,11 @@ func (m *mapper) mapCookie(value string) (_ string, isOfBackend bool) {
 		Path:        m.levelAfter(mark.Path, outcome, keepsPath),
 		Origin:      min(mark.Origin, m.goal), // a Domain is done whatever has become of the Path
 		IsOfBackend: isOfBackend,
+		NeedsNoCopy: mark.NeedsNoCopy,
+	}
+	if !mark.NeedsNoCopy && isToken(value) {
+		m.copyIfNarrowed(v, value, to, mapped)
+		mapped.NeedsNoCopy = outcome == inspect.Explicit || hasNewPath(value, to)
 	}
 	m.note(header, value, to, mapped, outcome)
 	return to, isOfBackend

@@ -25,6 +25,7 @@ func (rec *Record) Goal() (level Level) {
 type Mark struct {
 	Path, Origin Level
 	IsOfBackend  bool // it comes from a backend's own header, so a proxy has decided on it
+	NeedsNoCopy  bool // it is a token whose Path is no longer the application's; see rewritehttp/mapper_token.go
 }
 
 // Unmarked is the Mark of a value that no place has seen.

@@ -97,7 +97,12 @@ func (a *Answer) back(i int, f Header) Back {
 	} else if !b.Changed {
 		b.Steps = append(b.Steps, "the value does not refer to a rewritten URL and is unchanged")
 	}
-	if path := narrowedPath(f.Value, becomes); cookie && path != "" {
+	if !cookie {
+		return b
+	}
+	if cookies := mapHeader(inverse, f); len(cookies) > 1 {
+		b.Steps = append(b.Steps, "so that the scripts of all pages can read this token, the client also gets Set-Cookie: "+cookies[1])
+	} else if path := narrowedPath(f.Value, becomes); path != "" {
 		b.Steps = append(b.Steps, "scripts of pages outside "+path+" can no longer read this cookie; to keep its Path, "+
 			"give an entry verbatim: {cookie_path: true}, load manifests in Compat mode, or in Go use Inverse.Without")
 	}
@@ -145,21 +150,27 @@ func quote(s string) string {
 	return s
 }
 
+// mapHeader returns the values that the gateway makes of a field.
+func mapHeader(v rewrite.Inverse, f Header) []string {
+	header := http.Header{}
+	header.Set(f.Name, f.Value)
+	rewritehttp.MapHeader(header, func() rewrite.Inverse { return v })
+	return header.Values(f.Name)
+}
+
 // apply applies the method of v that is for a field.
 func apply(v rewrite.Inverse, f Header) (value string, known bool) {
-	switch name := textproto.CanonicalMIMEHeaderKey(f.Name); name {
+	switch textproto.CanonicalMIMEHeaderKey(f.Name) {
 	case "Location", "Content-Location":
 		value, _ = v.Location(f.Value)
 	case "Refresh":
 		value, _ = v.Refresh(f.Value)
-	case "Set-Cookie":
-		value, _ = v.SetCookie(f.Value)
 	case "Link":
 		value, _ = v.Link(f.Value)
-	case "Hx-Redirect", "Turbolinks-Location": // which keep a path that has the prefix
-		header := http.Header{name: {f.Value}}
-		rewritehttp.MapHeader(header, func() rewrite.Inverse { return v })
-		value = header.Get(name)
+	case "Set-Cookie", "Hx-Redirect", "Turbolinks-Location": // for which package rewritehttp has further rules
+		if values := mapHeader(v, f); len(values) > 0 {
+			value = values[0]
+		}
 	default:
 		return f.Value, false
 	}
