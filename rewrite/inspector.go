@@ -140,6 +140,10 @@ func (v *Inverse) outcome(isMapped, isExplicit bool) inspect.Outcome {
 
 func (inspector) ShowsUpstream(v Inverse, url string) bool { return v.showsUpstream(url) }
 
+func (inspector) WasSent(v Inverse, path string) bool {
+	return splitText{path}.equalInAnySpelling(v.sentPath)
+}
+
 // WithFinalHost makes v map the paths of URLs that have been given host, and keep that host. For
 // that, host becomes both an alias of the upstream and the client's host. The schemes are set so that a URL
 // becomes https for an https client, and otherwise keeps its own; see mapScheme.

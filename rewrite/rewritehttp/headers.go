@@ -22,9 +22,11 @@ import (
 
 // ModifyResponse returns a function for httputil.ReverseProxy.ModifyResponse
 // that maps back Location, Content-Location, Refresh and Set-Cookie. It also maps HX-Redirect, Turbolinks-Location
-// and the links in Link with the relation next, prev (or previous), first or last, unless their path has the removed prefix anywhere.
-// Other links are mapped only if they have the backend's address. It removes values that [rewrite.Inverse] rejects,
-// and Alt-Svc, which would send clients past the proxy. To offer an Alt-Svc of your own, set it after the call, or in a middleware.
+// and the links in Link with the relation next, prev (or previous), first or last, unless their path has the removed prefix anywhere
+// and is not the one that the backend was asked for. Other links are mapped only if they have the backend's address.
+//
+// It removes values that [rewrite.Inverse] rejects, and Alt-Svc, which would send clients past the proxy. To offer an Alt-Svc
+// of your own, set it after the call, or in a middleware.
 //
 // If it narrows a cookie that has Path=/, no HttpOnly, and "srf" or "SRF" in its name, it sends that a second time with Path=/,
 // so that the scripts of all pages can still read such a token. A cookie that a [rewrite.Mapping] matches gets no copy.

@@ -31,12 +31,19 @@ func (m mapper) mapEach(h mappedHeader, value string) (string, mapper) {
 
 // mapsPassive reports whether a URL of a passive header is to be mapped. It is if it has the upstream's address, or if an
 // earlier place has begun to map it. One that clients follow, such as a paging link, is mapped too, unless its path has the
-// prefix of this or an outer place anywhere, which suggests that the backend has added it.
+// prefix of this or an outer place anywhere, which suggests that the backend has added it. The path that the backend was asked for
+// suggests nothing: if a rule has replaced /api with /api/v2, then /api/v2/items?page=2 is the backend's own.
 func (m *mapper) mapsPassive(url string, mark httpcopy.Mark, isFollowed bool) bool {
 	if inrewrite.ShowsUpstream(m.inverse, url) || mark.Origin != httpcopy.Unmapped {
 		return true
 	}
-	needsPrefix := isFollowed && !hasSegments(pathOf(url), m.inverse.Prefix())
+	if !isFollowed {
+		return false
+	}
+	if inrewrite.WasSent(m.inverse, pathOf(url)) {
+		return true
+	}
+	needsPrefix := !hasSegments(pathOf(url), m.inverse.Prefix())
 	for outer := m.record.Mount().Earlier(); needsPrefix && outer != nil; outer = outer.Mount().Earlier() {
 		needsPrefix = !hasSegments(pathOf(url), inverseOf(outer, outer.Client(), rewrite.URL{Path: outer.NewPath}, nil).Prefix())
 	}

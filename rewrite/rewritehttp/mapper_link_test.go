@@ -52,6 +52,28 @@ func TestWhatAClientFollowsGetsEachPrefixOnce(t *testing.T) {
 	}
 }
 
+func TestALinkToTheSameListGetsThePrefixWhateverItsPathContains(t *testing.T) {
+	toVersion := rules(rewrite.ReplacePathPrefix("/api", "/api/v2"))
+	proxy := func(base, link string) http.Handler {
+		return newProxy("http://web"+base, sendingHeader("Link", "<"+link+"?page=2>; rel=next"))
+	}
+	for _, c := range []struct {
+		handler     http.Handler
+		asked, want string
+	}{
+		{rewritehttp.Handler(toVersion, nil, proxy("", "/api/v2/items")), "/api/items", "/api/items"},
+		{rewritehttp.Handler(toVersion, nil, proxy("", "/api/v2/%c3%a9")), "/api/%C3%A9", "/api/%c3%a9"},
+		{rewritehttp.Mount("/api", proxy("/v1/api", "/v1/api/items")), "/api/items", "/api/items"},
+		{rewritehttp.Mount("/eu", rewritehttp.Mount("/api", proxy("", "/eu/api"))), "/eu/api/eu/api", "/eu/api/eu/api"},
+		// These backends know their prefix.
+		{rewritehttp.Mount("/api", proxy("", "/api/api-keys")), "/api/api-keys", "/api/api-keys"},
+		{rewritehttp.Mount("/api", proxy("", "/api/api")), "/api/api", "/api/api"},
+		{rewritehttp.Mount("/api", proxy("", "/api/100%")), "/api/100", "/api/100%"},
+	} {
+		assert.Equal(t, "<"+c.want+"?page=2>; rel=next", headerOf(c.handler, read(t, "GET "+c.asked), "Link"))
+	}
+}
+
 func TestAValueThatIsEditedAfterMappingKeepsOnePrefix(t *testing.T) {
 	for _, c := range []struct{ target, name, sent, old, edit, want string }{
 		{"http://web", "Location", "/login", "login", "signin", "/shop/en/signin"},

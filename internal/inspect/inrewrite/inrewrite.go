@@ -28,6 +28,7 @@ var inspector = inspect.Find[interface {
 	CookieOf(string) inspect.Cookie
 	ForManyValues(rewrite.Inverse) rewrite.Inverse
 	ShowsUpstream(rewrite.Inverse, string) bool
+	WasSent(rewrite.Inverse, string) bool
 	Omits(rewrite.Inverse, rewrite.MappingKind) bool
 	Limits(*rewrite.Options) (inspect.Limits, rewrite.RuleErrors)
 	LintPatterns(inspect.Patterns) rewrite.RuleErrors
@@ -123,6 +124,9 @@ func ForManyValues(v rewrite.Inverse) rewrite.Inverse { return inspector.ForMany
 
 // ShowsUpstream reports whether a URL has an address of the upstream of v that is not meant for clients.
 func ShowsUpstream(v rewrite.Inverse, url string) bool { return inspector.ShowsUpstream(v, url) }
+
+// WasSent reports whether an escaped path is the one that the upstream of v was asked for, in any spelling.
+func WasSent(v rewrite.Inverse, path string) bool { return inspector.WasSent(v, path) }
 
 // Omits reports whether Inverse.Without was called for a kind.
 func Omits(v rewrite.Inverse, kind rewrite.MappingKind) bool { return inspector.Omits(v, kind) }
