@@ -21,7 +21,8 @@ import (
 // a changed value allocates, once, unless it involves more than swapping two prefixes, a host in
 // Unicode, a query of more than 32 pairs or the build tag purego. For a value with a control
 // byte, which could split the response or disguise a "//", they return "" and true, and
-// the caller must remove the header.
+// the caller must remove the header. They do the same for a URL that would show the backend's
+// private address, as [Inverse.Location] explains.
 type Inverse struct {
 	client      endpoint
 	upstream    endpoint
@@ -248,6 +249,12 @@ func (v Inverse) Prefix() string {
 //   - A relative reference becomes a path if the client would resolve it to another page than the
 //     backend means. After /app has been trimmed to /, "./login" becomes /app/login. It stays if only
 //     the reference as written would arrive. One that climbs above the backend's root is unchanged, as are "#fragment", "" and other schemes.
+//
+// If a URL has the backend's address and cannot be mapped, as when it leaves the prefix that a rule has
+// inserted, the result is "" and true. Remove the header then. Answer a redirect with 502 in place of
+// the backend's page, which usually has the address too. Such a URL is kept if it has the client's own
+// host, or is an https URL with a dotted name on the usual port. To keep another, give it a
+// [Mapping] to itself, or call Without(MapLocation).
 //
 // Do not use it with a backend that prepends X-Forwarded-Prefix itself, or
 // the prefix will appear twice.

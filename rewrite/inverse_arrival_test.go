@@ -197,7 +197,7 @@ func TestALocationArrivesIfItCan(t *testing.T) {
 			target := string(goal.AppendTarget(nil))
 			mapped, changed := k.inverse().WithRouter(onlyPath("none")).Location("//up.internal" + target)
 			own := "//" + k.client.Host + target
-			if !changed || mapped == own {
+			if !changed || mapped == "" || mapped == own {
 				continue
 			}
 			want, outcome := mapped, "neither"

@@ -17,16 +17,20 @@ func checkInverse(header, value, got string, changed bool) error {
 	if _, added, _ := strings.CutLast(got, ";"); !hasCookiePath(value) && strings.HasPrefix(added, " Path=/") {
 		attributes--
 	}
+	isRemoved := got == "" && changed
+	mayNameUpstream := header != "Set-Cookie" && strings.Contains(value, "//") // likeReference decides whether it does
 	switch {
 	case strings.ContainsFunc(got, control):
 		return fmt.Errorf("%s of %q has a control byte: %q", header, value, got)
-	case strings.ContainsFunc(value, control) != (got == "" && changed):
-		return fmt.Errorf("%s of %q is %q: what has a control byte is refused, and nothing else", header, value, got)
+	case strings.ContainsFunc(value, control) && !isRemoved:
+		return fmt.Errorf("%s of %q is %q, although it has a control byte", header, value, got)
+	case isRemoved && !strings.ContainsFunc(value, control) && !mayNameUpstream:
+		return fmt.Errorf("%s of %q is removed, although it has neither a control byte nor a host", header, value)
 	case changed == (got == value):
 		return fmt.Errorf("%s of %q is %q, and changed is %t", header, value, got, changed)
 	case header == "Location" && leadsAway(got) && !leadsAway(value):
 		return fmt.Errorf("%s of %q became %q, which names another host", header, value, got)
-	case header == "Set-Cookie" && attributes != strings.Count(value, ";") && !(got == "" && changed):
+	case header == "Set-Cookie" && attributes != strings.Count(value, ";") && !isRemoved:
 		return fmt.Errorf("%s of %q became %q, with other attributes", header, value, got)
 	}
 	return nil

@@ -56,13 +56,13 @@ func checkFields(t *testing.T, v rewrite.Inverse) (changes int) {
 	for _, url := range []string{"/x", "/,x;y", "http://up.internal/x?q"} {
 		want, _ := mapped("Location", url)
 		for _, form := range []string{"5; url=@", "5;URL='@'", `5, "@"`, "5;@", "5 @"} {
-			if got, changed := mapped("Refresh", strings.Replace(form, "@", url, 1)); changed {
+			if got, changed := mapped("Refresh", strings.Replace(form, "@", url, 1)); changed && got != want {
 				if read := strings.Join(refreshValue.FindStringSubmatch(got)[1:], ""); read != want {
 					t.Errorf("Refresh %q leads to %q, want %q", got, read, want)
 				}
 			}
 		}
-		if got, changed := mapped("Link", "<"+url+">; rel=a, <"+url+">; rel=b"); changed {
+		if got, changed := mapped("Link", "<"+url+">; rel=a, <"+url+">; rel=b"); changed && got != want { // both are empty if the URL is removed
 			if linkTargets.ReplaceAllString(got, "@") != "@; rel=a, @; rel=b" || linkTargets.FindStringSubmatch(got)[1] != want {
 				t.Errorf("Link %q, want two links to %q", got, want)
 			}

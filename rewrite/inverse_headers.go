@@ -27,6 +27,9 @@ func (v Inverse) Refresh(value string) (string, bool) {
 	if !ok {
 		return value, false
 	}
+	if to.len() == 0 {
+		return "", true
+	}
 	return withRefreshURL(value, at, &to)
 }
 
@@ -91,6 +94,7 @@ func skip(s string, i int, set string) int {
 // Link maps back each target of a Link header (RFC 8288) by the rules of
 // [Inverse.Location]. Parameters, including "anchor", are unchanged, as is
 // everything after a syntax error. A tab counts as a control byte only inside a target.
+// A link whose target would show the backend's address is left out, so the result is "" if no other remains.
 //
 // By default, package rewritehttp maps only the targets that turn a page or have the backend's address, because
 // many backends intend the others for caches and tools.
@@ -98,7 +102,8 @@ func (v Inverse) Link(value string) (string, bool) {
 	if hasControlButTab(value) {
 		return "", true
 	}
-	size, changed := len(value), false
+	size := len(value)
+	var changed, removes bool
 	for at, next := nextLink(value, 0); at.end > 0; at, next = nextLink(value, next) {
 		if hasControl(at.of(value)) {
 			return "", true
@@ -106,10 +111,14 @@ func (v Inverse) Link(value string) (string, bool) {
 		if to, ok := v.mapLinkTarget(at.of(value)); ok {
 			size += to.len() - (at.end - at.from)
 			changed = true
+			removes = removes || to.len() == 0
 		}
 	}
 	if !changed {
 		return value, false
+	}
+	if removes {
+		return editLinks(value, v.editLinkTarget), true
 	}
 	var w writer
 	w.begin(nil, size)
@@ -169,6 +178,14 @@ func editLinks(value string, edit func(url, relations string) string) string {
 		return strings.Trim(edited.String(), " \t,")
 	}
 	return edited.String()
+}
+
+// editLinkTarget is mapLinkTarget in the form that editLinks needs.
+func (v *Inverse) editLinkTarget(url, _ string) string {
+	if to, ok := v.mapLinkTarget(url); ok {
+		return to.join("", "")
+	}
+	return url
 }
 
 // mapLinkTarget is like mapIfDifferent, but rejects a result with a ">", which

@@ -106,6 +106,21 @@ func (k knownRewrite) location(value string) string {
 	return "//" + k.client.Host + path + tail
 }
 
+// isPrivate reports whether a URL has an address of the upstream that is not meant for clients.
+func (k knownRewrite) isPrivate(value string) bool {
+	m := rfc3986.FindStringSubmatch(value)
+	scheme, authority := asciiLower(m[2]), m[4]
+	if scheme != "" && defaultPorts[scheme] == "" || !k.isUpstream(scheme, authority) {
+		return false
+	}
+	name, port := splitReferenceHost("", authority)
+	clientName, clientPort := splitReferenceHost("", k.client.Host)
+	isClients := name == clientName && slices.Contains([]string{clientPort, "", "80", "443"}, port)
+	_, err := netip.ParseAddr(strings.Trim(name, "[]"))
+	isPublicSite := scheme == "https" && strings.Contains(name, ".") && err != nil && (port == "" || port == "443")
+	return !isClients && !isPublicSite
+}
+
 // isClientsURL reports whether a path and a query are those that the client asked for, in any spelling.
 func (k knownRewrite) isClientsURL(path, query string) bool {
 	return oneSpelling(cmp.Or(path, "/")) == oneSpelling(k.client.Path) && oneSpelling(query) == oneSpelling(k.client.RawQuery)

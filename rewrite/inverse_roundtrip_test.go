@@ -203,8 +203,15 @@ func likeReference(t *testing.T, k knownRewrite, value string) bool {
 		if got != "" || !changed {
 			t.Errorf("%v became %v: Location of %q is %q", k.client, k.upstream, value, got)
 		}
-	} else if want := k.location(value); got != want && !(want == value && k.mayBecome(value, got)) {
-		t.Errorf("%v became %v: Location of %q is %q, want %q", k.client, k.upstream, value, got, want)
+	} else {
+		want := k.location(value)
+		isUnmapped := want == value
+		if isUnmapped && k.isPrivate(value) {
+			want = ""
+		}
+		if got != want && !(isUnmapped && got != "" && k.mayBecome(value, got)) {
+			t.Errorf("%v became %v: Location of %q is %q, want %q", k.client, k.upstream, value, got, want)
+		}
 	}
 	for header, method := range inverseMethods {
 		for _, in := range []string{value, "0;url=" + value, "a=1; Path=" + value + "; Domain=" + k.upstream.Host, "<" + value + ">"} {

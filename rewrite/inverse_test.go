@@ -57,10 +57,10 @@ func TestNewInverseOfAnything(t *testing.T) {
 		{"backslash", withPath(`/\ab/x`), withPath("/x"), trimmed("/app/x"), "/y", "/y"},
 		{"dot-segments", withPath("/../x"), withPath("/x"), trimmed("/app/x"), "/y", "/y"},
 		{"relative", withPath("abcd/x"), withPath("/x"), trimmed("/app/x"), "/y", "/y"},
-		{"host of the client", rewrite.URL{Scheme: "http", Host: "a\r\nb", Path: "/app/x"}, withPath("/x"), trimmed("/app/x"), "http://" + usual.Host + "/y", "http://" + usual.Host + "/y"},
-		{"user information of the client", rewrite.URL{Scheme: "http", Host: "u@b", Path: "/app/x"}, withPath("/x"), trimmed("/app/x"), "http://" + usual.Host + "/y", "http://" + usual.Host + "/y"},
-		{"no host of the client", rewrite.URL{Scheme: "http", Path: "/app/x"}, withPath("/x"), trimmed("/app/x"), "http://" + usual.Host + "/y", "http://" + usual.Host + "/y"},
-		{"scheme of the client", rewrite.URL{Scheme: "javascript", Host: "b", Path: "/app/x"}, withPath("/x"), trimmed("/app/x"), usual.Scheme + "://" + usual.Host + "/y", usual.Scheme + "://" + usual.Host + "/y"},
+		{"host of the client", rewrite.URL{Scheme: "http", Host: "a\r\nb", Path: "/app/x"}, withPath("/x"), trimmed("/app/x"), "http://" + usual.Host + "/y", ""},
+		{"user information of the client", rewrite.URL{Scheme: "http", Host: "u@b", Path: "/app/x"}, withPath("/x"), trimmed("/app/x"), "http://" + usual.Host + "/y", ""},
+		{"no host of the client", rewrite.URL{Scheme: "http", Path: "/app/x"}, withPath("/x"), trimmed("/app/x"), "http://" + usual.Host + "/y", ""},
+		{"scheme of the client", rewrite.URL{Scheme: "javascript", Host: "b", Path: "/app/x"}, withPath("/x"), trimmed("/app/x"), usual.Scheme + "://" + usual.Host + "/y", ""},
 		{"asterisk", withPath("*"), withPath("*"), rewrite.Result{}, "/y", "/y"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -199,4 +199,38 @@ func TestInverseOfLongValues(t *testing.T) {
 			t.Errorf("%s of many %q: %.200v", c.header, c.unit, err)
 		}
 	}
+}
+
+func TestAPrivateAddressWithoutAPublicURLIsRemoved(t *testing.T) {
+	const outside, inside = "http://web/other", "http://web/store/2"
+	client := rewrite.URL{Scheme: "http", Host: "shop.example", Path: "/shop/cart"}
+	sent := client
+	result, err := program(rewrite.ReplacePathPrefix("/shop", "/store"), rewrite.SetHost("web")).Apply(rewrite.AfterLocation, &sent, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	itself, err := rewrite.CompileMappings([]rewrite.Mapping{{Kind: rewrite.MapLocation, From: outside, To: outside}}, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	v := rewrite.NewInverse(client, sent, result, "api.example:443", "shop.example")
+	for _, c := range []wayBack{
+		{Header: "Location", In: outside, Refused: true},
+		{Header: "Location", In: "//WEB.:80/other", Refused: true},
+		{Header: "Refresh", In: "5; url='" + outside + "'", Refused: true},
+		{Header: "Link", In: "<" + outside + ">; rel=help", Refused: true},
+		{Header: "Link", In: "<" + outside + `>; title="a, b", <` + inside + ">; rel=next", Want: "<http://shop.example/shop/2>; rel=next"},
+		{Header: "Link", In: "</a>, <" + outside + ">, <>, <" + outside + ">", Want: "</a>, <>"},
+	} {
+		c.check(t, v)
+	}
+	for _, kept := range []string{"/other", "http://pay.example/other", "http://shop.example/other", "https://api.example/other"} {
+		wayBack{Header: "Location", In: kept, Want: kept}.check(t, v)
+	}
+	for _, keeping := range []rewrite.Inverse{v.With(itself), v.Without(rewrite.MapLocation), {}} {
+		for header, value := range map[string]string{"Location": outside, "Refresh": "0;" + outside, "Link": "<" + outside + ">"} {
+			wayBack{Header: header, In: value, Want: value}.check(t, keeping)
+		}
+	}
+	wayBack{Header: "Location", In: "http:///other", Want: "http:///other"}.check(t, rewrite.Inverse{})
 }

@@ -62,9 +62,14 @@ func splitReference(value string) (ref reference, ok bool) {
 
 func isHTTP(s string) bool { return equalLower(s, "http") || equalLower(s, "https") }
 
+// mapIfDifferent reports false if a reference stays as it is. The pieces are empty if it has to be removed, because it
+// shows the upstream's address and has no public URL.
 func (v *Inverse) mapIfDifferent(value string) (to urlPieces, ok bool) {
 	to, ok = v.mapReference(value)
-	return to, ok && !to.equal(value)
+	if !ok {
+		return urlPieces{}, !v.omits(MapLocation) && v.showsUpstream(value)
+	}
+	return to, !to.equal(value)
 }
 
 // mapReference is mapURL for a reference that may be relative.

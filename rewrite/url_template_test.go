@@ -364,7 +364,7 @@ func TestInverseOfRewriteURL(t *testing.T) {
 			"Location /t/acme/pay":         "/pay",
 			"Set-Cookie a=1; Path=/t/acme": "a=1; Path=/",
 			"Location /t/acme//evil.com":   "http://Acme.shop.example//evil.com",
-			"Location /t/other/pay":        "", "Location http://up.internal/t/other/pay": "",
+			"Location /t/other/pay":        "", "Location http://up.internal/t/other/pay": "removed",
 		}},
 		{actions(rewrite.RewriteURL("/{t}/", "{t}.internal/")), "x.com/Acme/cart", map[string]string{
 			"Location /pay":                      "/Acme/pay",
@@ -394,8 +394,11 @@ func TestInverseOfRewriteURL(t *testing.T) {
 		methods["Destination"] = rewrite.Inverse.Destination
 		for line, want := range c.values {
 			header, value, _ := strings.Cut(line, " ")
-			if want == "" {
+			switch want {
+			case "":
 				want = value
+			case "removed":
+				want = ""
 			}
 			v := k.inverse()
 			v.Destination(k.client.Path) // it goes the other way, and must leave v as it is
@@ -431,7 +434,7 @@ func TestInverseLeadsToTheLocation(t *testing.T) {
 			k, location := matched[0], other.upstream
 			k.aliases, location.Host = []string{"up.internal"}, "up.internal"
 			text, changed := k.inverse().Location(location.String())
-			if !changed && i > 0 {
+			if (!changed || text == "") && i > 0 {
 				continue
 			}
 			others += min(i, 1)

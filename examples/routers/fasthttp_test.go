@@ -100,7 +100,8 @@ func mapCookies(header *fasthttp.ResponseHeader, inverse rewrite.Inverse) {
 	}
 }
 
-// addUnlessRefused leaves out a value that an Inverse has made empty, because it had a control byte.
+// addUnlessRefused leaves out a value that an Inverse has made empty, because it had a control byte,
+// or the upstream's address and no public URL.
 func addUnlessRefused(header *fasthttp.ResponseHeader, name, value string) {
 	if value != "" {
 		header.Add(name, value)
@@ -133,7 +134,12 @@ func newFastProxy(program *rewrite.Program, upstream string) fasthttp.RequestHan
 			ctx.Error("Bad Gateway", fasthttp.StatusBadGateway)
 			return
 		}
-		mapResponse(&ctx.Response.Header, rewrite.NewInverse(c.before, c.after, c.result, aliases...))
+		header := &ctx.Response.Header
+		wasRedirect := fasthttp.StatusCodeIsRedirect(header.StatusCode()) && len(header.Peek("Location")) > 0
+		mapResponse(header, rewrite.NewInverse(c.before, c.after, c.result, aliases...))
+		if wasRedirect && len(header.Peek("Location")) == 0 { // its body has the upstream's address too
+			ctx.Error("Bad Gateway", fasthttp.StatusBadGateway)
+		}
 	}
 }
 

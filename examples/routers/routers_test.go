@@ -124,6 +124,20 @@ func TestFasthttpPassesNoRuleByTakingASegmentForTheHost(t *testing.T) {
 	}
 }
 
+func TestFasthttpHidesTheAddressOfItsUpstream(t *testing.T) {
+	upstream := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		http.Redirect(w, r, fmt.Sprint("http://", r.Context().Value(http.LocalAddrContextKey), "/other"), http.StatusFound)
+	}))
+	defer upstream.Close()
+	address := upstream.Listener.Addr().String()
+	proxy := newFastProxy(rewrite.MustCompile([]rewrite.Rule{{Action: rewrite.AddPathPrefix("/store")}}, nil), address)
+	ctx := new(fasthttp.RequestCtx)
+	ctx.Request.SetRequestURI("http://shop.example/cart")
+	proxy(ctx)
+	assert.Equal(t, http.StatusBadGateway, ctx.Response.StatusCode())
+	assert.NotContains(t, ctx.Response.String(), address)
+}
+
 func TestFasthttpRepeatsOnlyAGetAndMapsRefresh(t *testing.T) {
 	var crashes atomic.Int32
 	upstream := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

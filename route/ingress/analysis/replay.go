@@ -118,7 +118,7 @@ func describeSent(client, sent rewrite.URL, inverse rewrite.Inverse, reverse boo
 	}
 	var mapped []string
 	for _, location := range locations {
-		if to, changed := inverse.Location(location); changed {
+		if to, changed := inverse.Location(location); changed && to != "" { // which stands for one that cannot be mapped
 			mapped = append(mapped, "Location "+location+" to "+to)
 		}
 	}
