@@ -150,16 +150,15 @@ func (v *Inverse) asRequest(u URL, scheme string) URL {
 	return u.Clone()
 }
 
-// arrivesBySite reports whether the request's route takes the path and query of u and turns them into
-// those of goal. So if u is goal, it asks whether the route leaves them alone. scheme is as for asRequest.
+// arrivesBySite reports whether a request with the path and query of u can reach this request's upstream with
+// those of goal. So if u is goal, it asks whether some route leaves them alone. scheme is as for asRequest.
 func (v *Inverse) arrivesBySite(u, goal URL, scheme string) bool {
 	f, request := v.follower, v.asRequest(u, scheme)
 	if request.Scheme != v.client.scheme {
 		f.Port = 0 // the client will connect to another listener, whose port is unknown
 	}
-	sent, ok := f.Site.Follow(f, request)
 	goal.Host = v.upstream.host
-	return ok && arrives(sent, goal)
+	return slices.ContainsFunc(f.Site.Follow(f, request), func(sent URL) bool { return arrives(sent, goal) })
 }
 
 // arrives reports whether u, as the upstream gets it, has the host, the path and the query values of goal.

@@ -34,27 +34,45 @@ func (h *history) undo(written, writtenQuery string) (path, query string, ok boo
 	if !hasPlainSegments(written) {
 		return "", "", false
 	}
-	path, query = written, writtenQuery
-	hasSkipped, hasSkippedPrefix := false, false
-	for _, c := range slices.Backward(h.changes) {
-		if undone, undoneQuery := c.undo(path, query); undone != "" {
-			path, query = undone, undoneQuery
-		} else {
-			hasSkipped, hasSkippedPrefix = true, hasSkippedPrefix || !c.isPageRule()
-		}
-	}
+	w := h.walkBack(written, writtenQuery)
 	// A rule that replaces /shop with /v2 is often reached only below /shop, so /login would lead to another route.
-	mayLeaveRoute := hasSkippedPrefix && path == written
-	if mayLeaveRoute || hasSkipped && !h.arrives(path, query, written, writtenQuery) {
+	mayLeaveRoute := w.hasSkippedPrefix && w.path == written
+	if mayLeaveRoute || w.hasSkipped && !h.arrives(w.path, w.query, written, writtenQuery) {
 		return "", "", false
 	}
-	return path, query, hasPlainSegments(path) // for /{id}.json, the path /...json gives id ".."
+	return w.path, w.query, hasPlainSegments(w.path) // for /{id}.json, the path /...json gives id ".."
 }
 
-// skipsAChange reports whether a path that mapTarget accepts has skipped a change. Without stages, arrives refuses those.
-func (h *history) skipsAChange(path, query string) bool {
-	_, _, ok := (&history{changes: h.changes}).mapTarget(path, query)
-	return !ok
+// A wayBack is what undoing the changes of a history has made of a path and query.
+type wayBack struct {
+	path, query       string
+	hasSkipped        bool // a change could not be undone
+	hasSkippedPrefix  bool // one of those had replaced a prefix
+	hasRegainedPrefix bool // a prefix that a rule had removed has been put back
+}
+
+func (h *history) walkBack(path, query string) wayBack {
+	w := wayBack{path: path, query: query}
+	for _, c := range slices.Backward(h.changes) {
+		undone, undoneQuery := c.undo(w.path, w.query)
+		if undone == "" {
+			w.hasSkipped = true
+			w.hasSkippedPrefix = w.hasSkippedPrefix || !c.isPageRule()
+			continue
+		}
+		w.path = undone
+		w.query = undoneQuery
+		w.hasRegainedPrefix = w.hasRegainedPrefix || !c.isPageRule() && c.removed != ""
+	}
+	return w
+}
+
+// mayLeaveBackend reports whether the result of mapTarget may belong to another application. That is so if the path has
+// skipped a change, as /login skips a template for /p/{id}, unless it has got back a prefix such as /shop, below
+// which all paths are the application's.
+func (h *history) mayLeaveBackend(path, query string) bool {
+	w := h.walkBack(cmp.Or(asItArrives(path), "/"), query)
+	return w.hasSkipped && !w.hasRegainedPrefix
 }
 
 // arrives reports whether the stages turn a client's path and query into the upstream's, and keep its host.

@@ -136,7 +136,7 @@ func (v *Inverse) mapPath(ref reference, to *urlPieces) (ok bool) {
 	query, mapped := strings.TrimPrefix(tail, "?"), ""
 	h := v.historyForOtherPaths()
 	to[pieceRest], mapped, ok = h.mapTarget(ref.path, query)
-	if ok && v.follower.Site != nil && h.skipsAChange(ref.path, query) { // the gateway knows whether its route takes the result
+	if ok && v.follower.Site != nil && h.mayLeaveBackend(ref.path, query) { // the gateway knows where the result leads
 		goal, viaMapped := URL{Path: cmp.Or(asItArrives(ref.path), "/"), RawQuery: query}, URL{Path: asItArrives(to[pieceRest]), RawQuery: mapped}
 		ok = v.arrivesBySite(viaMapped, goal, to[pieceScheme])
 	}

@@ -7,17 +7,15 @@ package inspect
 // run only one Program. In the gateway, routes choose among many Programs, so the Inverse asks a Follower.
 
 // A Follower tells a rewrite.Inverse what the gateway would send to the backend for another URL. It stands for
-// a closure over Route, Backend and Port, which would allocate for every response; that is why Follow gets the
+// a closure over Backend and Port, which would allocate for every response; that is why Follow gets the
 // Follower as an argument. URL is always rewrite.URL, which this package cannot import.
 type Follower[URL any] struct {
 	// Site is the gateway's table of routes, from package route/ingress/site.
 	Site interface {
-		// Follow returns what the backend is sent for a request to u. It reports false unless that request is
-		// certain to take f.Route and to be forwarded.
-		Follow(f Follower[URL], u URL) (sent URL, ok bool)
+		// Follow returns the URLs with which a GET for u, without headers, can reach the upstream of f.Backend.
+		Follow(f Follower[URL], u URL) []URL
 	}
-	Route   any // the *site.Route that the current request took; it is only compared
-	Backend int // the index of the request's backend in that Route
+	Backend any // the *ingress.Backend that has got the current request
 	Port    int // of the listener, or 0 if it is unknown
 }
 

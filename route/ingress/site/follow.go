@@ -5,6 +5,7 @@ package site
 import (
 	"github.com/readdress/readdress/internal/inspect"
 	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route/ingress"
 )
 
 type follower = inspect.Follower[rewrite.URL]
@@ -12,17 +13,31 @@ type follower = inspect.Follower[rewrite.URL]
 // A followedSite is a Site with the method that a follower needs, which Site itself must not export.
 type followedSite Site
 
-func (site *followedSite) Follow(r follower, u rewrite.URL) (sent rewrite.URL, ok bool) {
-	s := (*Site)(site)
-	header := new(inspect.UnknownHeader)
-	request := Request{URL: u, Header: header, Port: r.Port}
+// Follow looks only at what a request gets, and not at which route takes it. So two Sites that treat all requests alike
+// also map all responses alike, on which the proofs of package analysis rely.
+func (site *followedSite) Follow(f follower, u rewrite.URL) (sent []rewrite.URL) {
+	request := Request{URL: u, Header: new(inspect.UnknownHeader), Port: f.Port}
 	var d Decision
-	if err := s.locate(&d, &request, nil); err != nil || header.Asked || d.Route != r.Route {
-		return sent, false
+	if (*Site)(site).locate(&d, &request, nil) != nil {
+		return nil
 	}
-	if err := d.apply(&request, nil); err != nil || d.Status != 0 {
-		return sent, false
+	if d.apply(&request, nil) != nil {
+		return nil
 	}
-	f := d.Forward(r.Backend, nil)
-	return f.URL, f.Status == 0
+	upstream := upstreamOf(f.Backend.(*ingress.Backend))
+	for i := range d.backends() { // several may share the upstream, and differ in their rules
+		forward := d.Forward(i, nil)
+		if forward.Status == 0 && forward.Backend.Weight > 0 && upstreamOf(forward.Backend) == upstream {
+			sent = append(sent, forward.URL)
+		}
+	}
+	return sent
+}
+
+// upstreamOf returns the Upstream of b, or else the name of its Service.
+func upstreamOf(b *ingress.Backend) string {
+	if b.Upstream != "" {
+		return b.Upstream
+	}
+	return backendName(b)
 }

@@ -128,8 +128,9 @@ func yieldAll(ops []ingress.HeaderOp, yield func(ingress.HeaderOp) bool) bool {
 // the dialed address; passing any costs one allocation. It also knows the request's host name with the port of the
 // last alias, or else of the Upstream, as nginx writes it, unless that port is 80 or 443.
 //
-// Where [rewrite.NewInverse] would keep the backend's own path in a Location, that is done only if
-// the same route forwards it, and the choice does not depend on a header or the method.
+// In two cases it asks the Site where a Location leads: if [rewrite.NewInverse] would keep the backend's own path,
+// and if the path fits no template or expression of the route and gets no prefix back. The URL is then used only if a GET
+// for it, without headers, can reach a backend that has a weight and the same Upstream, and that gets the URL that was meant.
 func (f *Forward) Inverse(aliases ...string) rewrite.Inverse {
 	if f.Backend == nil || f.index < 0 {
 		return rewrite.Inverse{}
@@ -137,7 +138,7 @@ func (f *Forward) Inverse(aliases ...string) rewrite.Inverse {
 	r := f.decision.Route
 	names := append(slices.Clip(r.upstreams[f.index:f.index+1]), aliases...)
 	v := rewrite.NewInverse(f.decision.Client, f.URL, f.Result, names...).With(r.Compiled.Back)
-	v = inrewrite.WithFollower(v, follower{Site: (*followedSite)(f.decision.site), Route: r, Backend: f.index, Port: f.decision.port})
+	v = inrewrite.WithFollower(v, follower{Site: (*followedSite)(f.decision.site), Backend: f.Backend, Port: f.decision.port})
 	v = inrewrite.WithExchange(v, inspect.Exchange{UpstreamPort: hostname.UnusualPort(names[len(names)-1])})
 	verbatim := f.Verbatim()
 	if verbatim.Location {
