@@ -118,8 +118,8 @@ func TestCompare(t *testing.T) {
 		"a rule that never matches before a URL template changes nothing": {
 			does(post), does(rewrite.TrimPathPrefix("/other"), post), "proved",
 		},
-		"a URL template without host and query equals a path template": {
-			does(rewrite.RewriteURL("/api/{x}", "/{x}")), does(rewrite.RewritePathTemplate("/api/{y}", "/{y}")), "proved",
+		"a URL template without host and query is mapped back unlike a path template": {
+			does(rewrite.RewriteURL("/api/{x}", "/{x}")), does(rewrite.RewritePathTemplate("/api/{y}", "/{y}")), "undecided",
 		},
 		"renaming a variable of a URL template changes nothing": {
 			does(post), does(rewrite.RewriteURL("/api/post?p={n}&v=a+b", "/posts/{n}")), "proved",

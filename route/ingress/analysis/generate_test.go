@@ -168,3 +168,56 @@ func newWorld(entries [2][]ingress.Entry, listener site.Listener) (s *site.Site,
 	described, _ := json.Marshal([]any{entries, listener})
 	return site.Join(front, site.Select(choose, behind).Declare(listener)), string(described)
 }
+
+// pageRules are those actions that change only some paths, so that a Location may fit none of them. Each is followed
+// by one that does the same to many requests.
+var pageRules = []rewrite.Action{
+	rewrite.RewritePathTemplate("/a/{x}", "/b/{x}"), rewrite.RewriteURL("/a/{x}", "/b/{x}"),
+	rewrite.RewritePathTemplate("/a/{x}", "/b/{x}"), rewrite.RewritePath("^/a/([^/]+)$", "/b/$1"),
+	rewrite.RewritePathTemplate("/{x}b", "/b/{x}"), rewrite.RewriteURL("/{x}b", "/b/{x}"),
+	rewrite.RewriteURL("/a/{x}", "/b?q={x}"), rewrite.RewritePath("^/a/([^/]+)$", "/b?q=$1"),
+	rewrite.ReplacePathPrefix("/a", "/b"), rewrite.RewritePathTemplate("/a/{x...}", "/b/{x}"),
+}
+
+const refactoringGenes = 12
+
+// refactoring returns some entries, and the same with one change: a copy of the first for a path below its prefix, or
+// for some requests only, a further backend without weight, or an action that is written in another way.
+func (g *genome) refactoring() (before, after []ingress.Entry) {
+	prefix := g.oneOf("", "/a")
+	first := g.oneOf(nil, []rewrite.Rule{{Action: rewrite.TrimPathPrefix("/a")}})
+	last := g.sometimes(1, []rewrite.Rule{{Action: rewrite.AddPathPrefix("/b")}}, []rewrite.Rule{{Action: rewrite.SetHost("s")}})
+	rulesWith := func(page int) []rewrite.Rule {
+		return slices.Concat(first, []rewrite.Rule{{Action: pageRules[page]}}, last)
+	}
+	page := g.oneOf(0, 2, 4, 6, 8)
+	main := ingress.Entry{Pattern: route.Pattern{Path: prefix + "/"}, Rules: rulesWith(page + g.oneOf(0, 0, 1))}
+	main.Backends = g.oneOf([]ingress.Backend{backend("s", 1)}, []ingress.Backend{backend("s", 1), backend("t", 2)})
+	other := ingress.Entry{Pattern: route.Pattern{Path: g.oneOf("/z", "/a/z", "/b", "/c")}}
+	other.Backends = []ingress.Backend{backend(g.oneOf("s", "t", "u"), 1)}
+	before = []ingress.Entry{main, other}
+
+	after = slices.Clone(before)
+	further := main
+	below := prefix + g.oneOf("/z", "/a", "/a/z", "/b", "/b/z")
+	conditions := g.oneOf([]route.Conditions{
+		{Headers: []route.Condition{{Name: "X", Value: "1"}}},
+		{Cookies: []route.Condition{{Name: "c", Value: "1"}}},
+		{Methods: []string{"GET"}},
+		{Methods: []string{"POST"}},
+	}...)
+	idle := g.oneOf(0, 1)
+	switch g.oneOf("path", "conditions", "weight", "action") {
+	case "path":
+		further.Pattern.Path = below
+		after = append(after, further)
+	case "conditions":
+		further.When = conditions
+		after = append(after, further)
+	case "weight":
+		after[idle].Backends = append(slices.Clip(after[idle].Backends), backend("s", 0))
+	case "action":
+		after[0].Rules = rulesWith(page + 1)
+	}
+	return before, after
+}

@@ -85,7 +85,6 @@ func (p *prover) compareHooks(q question) doubt {
 			steps[side], later[side] = whole[hook], whole[hook+1:]
 		}
 	}
-	q.partial = q.partial || len(later[0])+len(later[1]) > 0 // later hooks run too; see reversedAlike
 	c.prover, c.question = p, q
 	c.compare(align(steps[0], steps[1])) // the hook with the list, after the earlier ones
 

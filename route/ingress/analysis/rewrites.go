@@ -31,7 +31,6 @@ type scope struct {
 	paths   *pathSet
 	host    string // the host pattern of a route, or empty for all hosts
 	reverse bool   // responses must also be mapped back alike
-	partial bool   // the chains are only some of the hooks that run
 }
 
 func (q *question) has(ok func(*inspect.Step) bool) bool {
@@ -179,13 +178,7 @@ func reversedAlike(x, y *branch, q *question) bool {
 		isDividedAlike := slices.Equal(x.undoable, y.undoable) && slices.Equal(x.upToUndo, y.upToUndo) && dropAlike
 		return cannotPass || x.isOneChange() && y.isOneChange() || isDividedAlike && x.lenient == y.lenient
 	}
-	// Where a lenient template does not match a response's URL, the other changes are still undone.
-	// So leniency makes no difference if the template is the only change.
-	keepsAuthority := x.name == hostName{} && x.endpoint == q.sides[0].start
-	allStepsKnown := x.stoppedAt == "" && !q.partial
-	nothingElse := len(x.applied) == 1 && keepsAuthority && allStepsKnown
-	changeAlike := slices.Equal(x.applied, y.applied) && dropAlike
-	return changeAlike && (x.lenient == y.lenient || nothingElse)
+	return slices.Equal(x.applied, y.applied) && dropAlike && x.lenient == y.lenient
 }
 
 // triedAlike reports whether two branches try a path that has skipped a step with the same rules. Those are the hooks that

@@ -15,6 +15,7 @@ import (
 	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/internal/test/testsize"
 	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/analysis"
 	"github.com/readdress/readdress/route/ingress/site"
 )
@@ -156,6 +157,32 @@ func decide(s *site.Site, r analysis.Request) *site.Decision {
 	return d
 }
 
+// locations are what a backend may redirect to. "@" stands for its own address.
+var locations = []string{
+	"/b/z", "/", "/a", "/a/", "/b", "/z", "/a/z", "/a/b", "/a/b/z", "/b/z/y", "/b?q=z", "/z?q=1", "z", "../z",
+	"http://@/", "http://@/z", "http://@/a/z", "http://@/a/b", "http://@/b/z", "//@/b/z/y",
+}
+
+// mappedBack describes what becomes of the Locations and cookies of a response. To save time, it tries all of
+// them only for two hosts, and only if the path was rewritten.
+func mappedBack(d *site.Decision, f *site.Forward) (mapped []string) {
+	inverse := f.Inverse()
+	isThorough := f.Result.Changed()&rewrite.PathChanged != 0 && (d.Client.Host == "h.test" || d.Client.Host == "x.w.test")
+	if !isThorough {
+		to, _ := inverse.Location(locations[0])
+		return []string{to}
+	}
+	for _, location := range locations {
+		to, _ := inverse.Location(strings.Replace(location, "@", f.Backend.Upstream, 1))
+		mapped = append(mapped, to)
+	}
+	for _, path := range []string{"/", "/a", "/b", "/b/z"} {
+		to, _ := inverse.SetCookie("c=1; Path=" + path)
+		mapped = append(mapped, to)
+	}
+	return mapped
+}
+
 // answered describes what a Site does with one request, without the analysis. It returns false if
 // the Site refuses the request before choosing a route, as it does for a disguised path, which
 // proofs do not cover.
@@ -178,8 +205,8 @@ func answered(s *site.Site, r analysis.Request) (string, bool) {
 	for i, b := range e.Backends {
 		f := d.Forward(i, nil)
 		text := fmt.Sprint(f.Status)
-		if back, _ := f.Inverse().Location("/b/z"); f.Status == 0 {
-			text = fmt.Sprint(b.Upstream, f.URL, back, slices.Collect(f.RequestHeaders()), d.ResponseHeaders, e.Policies, e.Timeouts.Read)
+		if f.Status == 0 {
+			text = fmt.Sprint(b.Upstream, f.URL, mappedBack(d, &f), slices.Collect(f.RequestHeaders()), d.ResponseHeaders, e.Policies, e.Timeouts.Read)
 		}
 		if b.Weight > 0 {
 			shares[text] += 60 * b.Weight / total
@@ -196,6 +223,17 @@ func checkSites(seed uint64) (analysis.Verdict, error) {
 	if textA == textB {
 		return unchanged, nil
 	}
+	verdict, err := checkWorlds(a, b, textA, textB)
+	return verdict, withSeed(seed, err)
+}
+
+// checkRefactoring is checkSites for a Site and a variant that has been written differently, but mostly means the same.
+func checkRefactoring(seed uint64) (analysis.Verdict, error) {
+	g, _ := newGenomes(seed, refactoringGenes)
+	before, after := g.refactoring()
+	listener := site.Listener{Scheme: "http", Port: 80}
+	a, textA := newWorld([2][]ingress.Entry{before}, listener)
+	b, textB := newWorld([2][]ingress.Entry{after}, listener)
 	verdict, err := checkWorlds(a, b, textA, textB)
 	return verdict, withSeed(seed, err)
 }
@@ -273,7 +311,7 @@ func (c check) count(t *testing.T, verdicts map[analysis.Verdict]int, first, end
 var (
 	programs = check{"programs", checkPrograms, 1500}
 	sites    = check{"sites", checkSites, 600}
-	checks   = []check{programs, sites, {"lint", checkLint, 300}}
+	checks   = []check{programs, sites, {"refactorings", checkRefactoring, 300}, {"lint", checkLint, 300}}
 )
 
 func TestProofsHold(t *testing.T) {
