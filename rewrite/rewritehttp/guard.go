@@ -51,7 +51,7 @@ import (
 //
 //	rewritehttp.Middleware(program, rewrite.AfterLocation, nil, rewritehttp.Guard(proxy, requireLogin, "/admin"))
 //
-// A [NewProxy] maps those rules back if no Mount or Handler stands between the two, so let them remove any prefix too.
+// A [NewProxy] maps those rules back if no Mount or Handler with rules stands between the two, so let them remove any prefix too.
 // Only a rule for the Host belongs behind the guard, because a check may build the address to return to from it.
 //
 // The guard never sees the result of Forward rules, or the path of a proxy's target. It always checks a path

@@ -81,7 +81,8 @@ func TestWhatMapsBackTheRulesInFrontOfAGuard(t *testing.T) {
 		return rewritehttp.Middleware(program, rewrite.AfterLocation, nil, rewritehttp.GuardExcept(next, requireLogin, "/status"))
 	}
 	assert.Equal(t, "http://example.com/api/up", follow(behindRules(proxy), "/api/status"))
-	assert.Equal(t, "http://web/up", follow(behindRules(rewritehttp.Mount("/", proxy)), "/api/status"))
+	assert.Equal(t, "http://example.com/api/up", follow(behindRules(rewritehttp.Mount("/", proxy)), "/api/status"))
+	assert.Equal(t, "http://web/up", follow(behindRules(rewritehttp.Handler(program, nil, proxy)), "/api/status"))
 	assert.Equal(t, "http://web/up", follow(behindRules(app), "/api/status"))
 }
 

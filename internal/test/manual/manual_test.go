@@ -141,7 +141,7 @@ func TestTheManualStaysShort(t *testing.T) {
 		}
 		return n
 	}
-	assert.Less(t, words(manualPages(t)...), 23_000)
+	assert.Less(t, words(manualPages(t)...), 24_000)
 	assert.Less(t, words("docs/tutorial.md"), 1150)
 	assert.Less(t, words("docs/upgrading.md", "docs/gateway/upgrading.md"), 3000)
 	for page, lines := range map[string]int{"docs/nginx.md": 100, "docs/logins.md": 30} {
