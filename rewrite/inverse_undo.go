@@ -36,8 +36,10 @@ func (h *history) undo(written, writtenQuery string) (path, query string, ok boo
 	}
 	w := h.walkBack(written, writtenQuery)
 	// A rule that replaces /shop with /v2 is often reached only below /shop, so /login would lead to another route.
-	mayLeaveRoute := w.hasSkippedPrefix && w.path == written
-	if mayLeaveRoute || w.hasSkipped && !h.arrives(w.path, w.query, written, writtenQuery) {
+	if w.hasSkippedPrefix && w.path == written {
+		return "", "", false
+	}
+	if w.hasSkipped && !h.arrives(w.path, w.query, written, writtenQuery) {
 		return "", "", false
 	}
 	return w.path, w.query, hasPlainSegments(w.path) // for /{id}.json, the path /...json gives id ".."
@@ -51,18 +53,20 @@ type wayBack struct {
 	hasRegainedPrefix bool // a prefix that a rule had removed has been put back
 }
 
+// walkBack undoes the changes, the last first, and skips each that does not fit.
 func (h *history) walkBack(path, query string) wayBack {
 	w := wayBack{path: path, query: query}
 	for _, c := range slices.Backward(h.changes) {
+		isPrefixRule := !c.isPageRule()
 		undone, undoneQuery := c.undo(w.path, w.query)
 		if undone == "" {
 			w.hasSkipped = true
-			w.hasSkippedPrefix = w.hasSkippedPrefix || !c.isPageRule()
+			w.hasSkippedPrefix = w.hasSkippedPrefix || isPrefixRule
 			continue
 		}
 		w.path = undone
 		w.query = undoneQuery
-		w.hasRegainedPrefix = w.hasRegainedPrefix || !c.isPageRule() && c.removed != ""
+		w.hasRegainedPrefix = w.hasRegainedPrefix || (isPrefixRule && c.removed != "")
 	}
 	return w
 }

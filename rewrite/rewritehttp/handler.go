@@ -45,7 +45,7 @@ import (
 // Handler, a proxy anywhere behind it can drop a client that has fallen silent.
 //
 // If a middleware has preset a Content-Type and a backend sends one too, the Handler keeps only the backend's, which
-// is the last line. It keeps the first instead if that only adds parameters to the last, such as a charset.
+// is the last line. It keeps the first instead if that only adds parameters to the last, such as a charset, or if the last is empty.
 //
 // If next panics with [http.ErrAbortHandler], as a proxy does when its backend breaks off, the Handler resets the
 // connection of an HTTP/1.0 client, which could otherwise take the part for the whole. It does the same for a request

@@ -150,6 +150,10 @@ func TestAHandlerThatAProxyLooksThroughKeepsItsDuties(t *testing.T) {
 	assert.Equal(t, "http://shop.example/shop/store/a", headerOf(rewritehttp.Mount("/shop", inner, "X-Next"), read(t, "GET /shop/"), "X-Next"))
 	assert.Equal(t, "http://shop.example/store/a", headerOf(behindRules(inner, trim), read(t, "GET /shop/"), "X-Next"))
 
+	preloading := rewritehttp.Handler(nil, nil, newProxy("http://web/v2", sendingHeader("Link", "</v2/a.css>; rel=preload")), "Link")
+	assert.Equal(t, "</a.css>; rel=preload", headerOf(behindRules(preloading, trim), read(t, "GET /shop/"), "Link"))
+	assert.Equal(t, "</shop/a.css>; rel=preload", headerOf(rewritehttp.Mount("/shop", preloading, "Link"), read(t, "GET /shop/"), "Link"))
+
 	hostless := rewritehttp.Handler(nil, nil, newProxy("http://web", sendingHeader("Location", "http:///other.example/")))
 	assert.Equal(t, "http://shop.example/other.example/", headerOf(behindRules(hostless, trim), read(t, "GET /shop/"), "Location"))
 
@@ -163,6 +167,7 @@ func TestAProxyLooksThroughNoOtherHandler(t *testing.T) {
 	for name, inner := range map[string]http.Handler{
 		"one with a program":     rewritehttp.Handler(rules(rewrite.AddQuery("a", "1")), nil, proxy),
 		"one behind StripPrefix": http.StripPrefix("/en", rewritehttp.Handler(nil, nil, proxy)),
+		"one around StripPrefix": rewritehttp.Handler(nil, nil, http.StripPrefix("/en", proxy)),
 		"one around Public":      rewritehttp.Handler(nil, nil, rewritehttp.Public(proxy)),
 		"one around a rewrite":   rewritehttp.Handler(nil, nil, behindRules(proxy, rewrite.AddQuery("a", "1"))),
 	} {

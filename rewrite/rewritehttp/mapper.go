@@ -15,6 +15,9 @@ package rewritehttp
 //
 // A value has one level for its path, and one for its origin, which is the scheme and host, or a cookie's Domain.
 // Whoever wants one of them left alone, as Public and Inverse.Without do, gives it the level 0 at once.
+//
+// In Mount("/shop", Handler(nil, nil, proxy)), the proxy looks through the Handler (see httpcopy/look_through.go), and so has
+// the goal of /shop. The Handler's writer then maps only the values that the proxy has not decided on.
 
 import (
 	"github.com/readdress/readdress/internal/inspect"
@@ -47,7 +50,7 @@ type mapper struct {
 	marks   markReader
 	results []httpcopy.Marked
 
-	copies []tokenCopy // that are still to be added to the header
+	copies []httpcopy.Marked // of tokens, which are still to be added to the header
 }
 
 func newMapper(inverse rewrite.Inverse, at place) mapper {
@@ -74,8 +77,9 @@ func (m *mapper) defersToProxy(mark httpcopy.Mark) bool {
 	return mark.IsOfBackend && m.record.IsLookedThrough()
 }
 
-// firstInverse returns the Inverse to try first. It is the place's own, unless that would remove a base path such as /v2 for
-// the second time. That can happen after a proxy has looked through an inner mount, because both mounts then know the base.
+// firstInverse returns the Inverse to try first. It is the place's own, unless that would remove a base path for the second
+// time. In Mount("/shop", Handler(nil, nil, proxy)), both mounts know the proxy's base path, say /v2. If the Handler has made
+// /v2/a of /v2/v2/a, then /shop must only put its prefix back.
 func (m *mapper) firstInverse(mark httpcopy.Mark) rewrite.Inverse {
 	isFromInnerMount := mark.Origin != httpcopy.Unmapped // whereas Public marks only a path
 	if m.place == inMount && isFromInnerMount && m.record.Mount().Hop().HasBase() {
@@ -108,7 +112,7 @@ func (m *mapper) isDone(level httpcopy.Level) bool { return level <= m.goal }
 
 // levelAfter returns the new level of a path or origin. isKept says that this place has been told to leave the path alone.
 func (m *mapper) levelAfter(level httpcopy.Level, outcome inspect.Outcome, isKept bool) httpcopy.Level {
-	actsForMount := isKept || !m.isDone(level) && m.isDirectlyBehindMount()
+	actsForMount := isKept || (!m.isDone(level) && m.isDirectlyBehindMount())
 	switch {
 	case outcome == inspect.Explicit && !actsForMount: // a user's Mapping to /enter names a path inside the mount, which adds /shop
 		return httpcopy.Unmapped
@@ -136,7 +140,6 @@ func (m *mapper) isOfBackend(mark httpcopy.Mark) bool {
 
 func (m *mapper) note(header, from, to string, mark httpcopy.Mark, outcome inspect.Outcome) {
 	if m.hasLaterPlace() {
-		mark.IsOfBackend = m.isOfBackend(mark)
 		m.results = append(m.results, httpcopy.Marked{Header: header, From: from, To: to, Mark: mark, IsDerived: outcome == inspect.Derived})
 	}
 }

@@ -3,12 +3,6 @@ package rewritehttp
 // Mapping one cookie at one place. mapper.go explains places, marks and goals.
 
 import (
-	"net/http"
-	"slices"
-	"strings"
-	"time"
-
-	"github.com/readdress/readdress/internal/inspect"
 	"github.com/readdress/readdress/internal/inspect/inrewrite"
 	"github.com/readdress/readdress/internal/serve/httpcopy"
 	"github.com/readdress/readdress/rewrite"
@@ -41,54 +35,12 @@ func (m *mapper) mapCookie(value string) (_ string, isOfBackend bool) {
 	if fallback := m.fallbackInverse(mark, outcome); fallback != nil {
 		to, outcome = inrewrite.MapCookie(fallback.Without(rewrite.MapCookieDomain), to) // the first try has mapped the Domain
 	}
-	isOfBackend = m.isOfBackend(mark)
-	mapped := httpcopy.Mark{
-		Path:        m.levelAfter(mark.Path, outcome, keepsPath),
-		Origin:      min(mark.Origin, m.goal), // a Domain is done whatever has become of the Path
-		IsOfBackend: isOfBackend,
-		NeedsNoCopy: mark.NeedsNoCopy,
+	mark.Path = m.levelAfter(mark.Path, outcome, keepsPath)
+	mark.Origin = min(mark.Origin, m.goal) // a Domain is done whatever has become of the Path
+	mark.IsOfBackend = m.isOfBackend(mark)
+	if !mark.IsCopyDecided && isToken(value) {
+		mark.IsCopyDecided = m.decideOnCopy(v, value, to, mark)
 	}
-	if !mark.NeedsNoCopy && isToken(value) {
-		m.copyIfNarrowed(v, value, to, mapped)
-		mapped.NeedsNoCopy = outcome == inspect.Explicit || hasNewPath(value, to)
-	}
-	m.note(header, value, to, mapped, outcome)
-	return to, isOfBackend
-}
-
-// hasSeveralPaths reports whether some cookies differ in their Path, without which deletesAnother finds nothing.
-func hasSeveralPaths(cookies []string) bool {
-	first := inrewrite.CookieOf(cookies[0]).Path
-	_, firstAttributes, _ := strings.Cut(cookies[0], ";")
-	return slices.ContainsFunc(cookies[1:], func(cookie string) bool {
-		_, attributes, _ := strings.Cut(cookie, ";") // which are often the same, and then need not be read
-		return attributes != firstAttributes && inrewrite.CookieOf(cookie).Path != first
-	})
-}
-
-// deletesAnother reports whether a cookie, once mapped, would delete an earlier one of the same response that the backend
-// has given another Path. Behind the target http://web/flow, "id=1; Path=/flow" and "id=; Max-Age=0; Path=/" both get Path=/.
-// earlierPaths has the backend's Path for each cookie that has been kept, and gets that of this one.
-//
-// Only a backend's own header can be read like that. A middleware in front writes other Paths for the very same cookie.
-func deletesAnother(value, mapped string, earlierPaths map[inspect.Cookie]string) bool {
-	cookie, path := inrewrite.CookieOf(mapped), inrewrite.CookieOf(value).Path
-	if earlier := earlierPaths[cookie]; earlier != "" && path != "" && earlier != path && isDeletion(value) {
-		return true
-	}
-	earlierPaths[cookie] = path
-	return false
-}
-
-func isDeletion(value string) bool {
-	_, attributes, _ := strings.Cut(value, ";")
-	c, _ := http.ParseSetCookie("n=;" + attributes) // only a name or a value can make it fail
-	// Browsers also accept dates that package http does not, such as "Thursday, 01-Jan-70 00:00:01 GMT".
-	_, date, _ := strings.Cut(strings.ReplaceAll(c.RawExpires, "-", " "), " ")
-	for _, layout := range []string{"2 Jan 2006 15:04:05 MST", "2 Jan 06 15:04:05 MST"} {
-		if t, err := time.Parse(layout, date); err == nil && !strings.Contains(date, " 69 ") { // Go reads 69 as 1969, but browsers as 2069
-			c.Expires = t
-		}
-	}
-	return c.MaxAge < 0 || c.MaxAge == 0 && !c.Expires.IsZero() && c.Expires.Before(time.Now())
+	m.note(header, value, to, mark, outcome)
+	return to, mark.IsOfBackend
 }

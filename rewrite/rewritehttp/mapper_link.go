@@ -29,10 +29,12 @@ func (m mapper) mapEach(h mappedHeader, value string) (string, mapper) {
 	return to, m
 }
 
-// mapsPassive reports whether a URL of a passive header is to be mapped. It is if it has the upstream's address, or if an
-// earlier place has begun to map it. One that clients follow, such as a paging link, is mapped too, unless its path has the
-// prefix of this or an outer place anywhere, which suggests that the backend has added it. The path that the backend was asked for
-// suggests nothing: if a rule has replaced /api with /api/v2, then /api/v2/items?page=2 is the backend's own.
+// mapsPassive reports whether a URL of a passive header is to be mapped. The first of these that holds decides:
+//
+//  1. It is if it has the upstream's address, or if an earlier place has begun to map it.
+//  2. It is not if clients do not follow it, as they follow a paging link.
+//  3. It is if it has the very path that the backend was asked for, such as /api/v2/items after /api has become /api/v2.
+//  4. It is not if its path has the client's prefix anywhere, which suggests that the backend has added that.
 func (m *mapper) mapsPassive(url string, mark httpcopy.Mark, isFollowed bool) bool {
 	if inrewrite.ShowsUpstream(m.inverse, url) || mark.Origin != httpcopy.Unmapped {
 		return true
@@ -40,14 +42,22 @@ func (m *mapper) mapsPassive(url string, mark httpcopy.Mark, isFollowed bool) bo
 	if !isFollowed {
 		return false
 	}
-	if inrewrite.WasSent(m.inverse, pathOf(url)) {
+	path := pathOf(url)
+	return inrewrite.WasSent(m.inverse, path) || !m.hasAnyPrefix(path)
+}
+
+// hasAnyPrefix reports whether path has the segments that this place or an outer one puts back.
+func (m *mapper) hasAnyPrefix(path string) bool {
+	if hasSegments(path, m.inverse.Prefix()) {
 		return true
 	}
-	needsPrefix := !hasSegments(pathOf(url), m.inverse.Prefix())
-	for outer := m.record.Mount().Earlier(); needsPrefix && outer != nil; outer = outer.Mount().Earlier() {
-		needsPrefix = !hasSegments(pathOf(url), inverseOf(outer, outer.Client(), rewrite.URL{Path: outer.NewPath}, nil).Prefix())
+	for outer := m.record.Mount().Earlier(); outer != nil; outer = outer.Mount().Earlier() {
+		inverse := inverseOf(outer, outer.Client(), rewrite.URL{Path: outer.NewPath}, nil)
+		if hasSegments(path, inverse.Prefix()) {
+			return true
+		}
 	}
-	return needsPrefix
+	return false
 }
 
 // pagingRelation returns the first relation of a paging link in text, or "". text may be a whole value of Link.

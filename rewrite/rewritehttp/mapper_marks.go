@@ -10,7 +10,8 @@ package rewritehttp
 //	path alone   a change of the scheme or the host, as from http to https
 //	segments     a change from /shop/login to /shop/signin, or a new name for the cookie
 //
-// The last two know only the level of the path.
+// The last two know only the level of the path. The copy of a token has none of these keys, and is found only by its whole text.
+// Otherwise another cookie with its name and Path=/ would be taken for it, and would not be narrowed.
 
 import (
 	"strings"
@@ -20,7 +21,7 @@ import (
 )
 
 type markKey struct {
-	by                  string // which of the three keys it is
+	by                  string // which of the keys it is
 	header, cookie, url string
 }
 
@@ -64,9 +65,13 @@ func (r *markReader) index(list *httpcopy.MarkList) {
 		r.index(list.Earlier)
 	}
 	for _, result := range list.Results {
+		if result.IsCopy {
+			r.marks[markKey{"text", result.Header, result.To, ""}] = result.Mark
+			continue
+		}
 		key, path := identify(result.Header, result.To)
 		_, original := identify(result.Header, result.From)
-		if _, isKnown := r.marks[key]; !isKnown || !result.IsUnmapped() { // of two equal links, the mapped one decides
+		if _, isKnown := r.marks[key]; !isKnown || result.Mark != httpcopy.Unmarked { // of two equal links, the mapped one decides
 			r.marks[key] = result.Mark
 		}
 		if path == original { // an unchanged path cannot tell this value from one that a middleware has added
@@ -86,7 +91,10 @@ func (r *markReader) index(list *httpcopy.MarkList) {
 
 func (r *markReader) search(header, value string) httpcopy.Mark {
 	key, path := identify(header, value)
-	mark, ok := r.marks[key]
+	mark, ok := r.marks[markKey{"text", header, value, ""}]
+	if !ok {
+		mark, ok = r.marks[key]
+	}
 	if !ok {
 		mark, ok = r.marks[markKey{"path alone", header, "", path}]
 	}

@@ -34,35 +34,33 @@ func isToken(cookie string) bool {
 	return true
 }
 
-// copyIfNarrowed queues the copy of a token that v has turned into mapped, if that has taken the Path "/" away from it.
-// mark is that of mapped.
-func (m *mapper) copyIfNarrowed(v rewrite.Inverse, token, mapped string, mark httpcopy.Mark) {
-	if inrewrite.CookieOf(token).Path != "/" || !hasNewPath(token, mapped) {
-		return
-	}
+// decideOnCopy queues the copy of a token if v has narrowed it from Path=/. mapped and mark are the token's new text and mark.
+// It reports false if the token still has the application's Path, so that an outer place may be the one that narrows it.
+func (m *mapper) decideOnCopy(v rewrite.Inverse, token, mapped string, mark httpcopy.Mark) (isDecided bool) {
 	wide, outcome := inrewrite.MapCookie(v.Without(rewrite.MapCookiePath), token) // which still maps the Domain
-	if outcome == inspect.Explicit {                                              // the program has said which Path it wants
-		return
+	if outcome == inspect.Explicit || mapped == "" {                              // a Mapping says which Path is wanted, or the token has been removed
+		return true
 	}
-	mark.Path = httpcopy.Finished
-	m.copies = append(m.copies, tokenCopy{wide, mark})
+	path := inrewrite.CookieOf(token).Path
+	if inrewrite.CookieOf(mapped).Path == path {
+		return false
+	}
+	if path == "/" {
+		mark.Path = httpcopy.Finished
+		mark.IsCopyDecided = true
+		m.copies = append(m.copies, httpcopy.Marked{Header: "Set-Cookie", From: token, To: wide, Mark: mark, IsCopy: true})
+	}
+	return true
 }
 
-func hasNewPath(cookie, mapped string) bool {
-	return mapped != "" && inrewrite.CookieOf(mapped).Path != inrewrite.CookieOf(cookie).Path
-}
-
-type tokenCopy struct {
-	value string
-	mark  httpcopy.Mark
-}
-
-// withCopies appends the queued copies to the values of Set-Cookie.
+// withCopies appends the queued copies to the values of Set-Cookie, and their marks to the results.
 func (m *mapper) withCopies(cookies []string) []string {
 	cookies = slices.Clip(cookies) // because other responses may share the array
 	for _, c := range m.copies {
-		cookies = append(cookies, c.value)
-		m.note("Set-Cookie", c.value, c.value, c.mark, inspect.Unmapped)
+		cookies = append(cookies, c.To)
+	}
+	if m.hasLaterPlace() {
+		m.results = append(m.results, m.copies...)
 	}
 	return cookies
 }

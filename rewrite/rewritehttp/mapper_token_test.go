@@ -62,6 +62,16 @@ func TestATokenWhosePathSomebodyHasChosenGetsNoCopy(t *testing.T) {
 	}
 }
 
+func TestAnotherCookieIsNotTakenForTheCopy(t *testing.T) {
+	proxy := newProxy("http://web", sendingHeader("Set-Cookie", "csrf=1; Path=/"))
+	own := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		w.Header().Add("Set-Cookie", "csrf=own; Path=/; HttpOnly")
+		proxy.ServeHTTP(w, r)
+	})
+	assert.Equal(t, []string{"csrf=own; Path=/api; HttpOnly", "csrf=1; Path=/api", "csrf=1; Path=/"},
+		responseHeader(rewritehttp.Mount("/api", own), read(t, "GET /api/me"))["Set-Cookie"])
+}
+
 func TestEveryPageCanReadTheLatestToken(t *testing.T) {
 	rng := testseed.Rand(t, 234, 2)
 	for range 1000 {

@@ -40,7 +40,9 @@ func (m *mapper) mapURL(header, written string, mark httpcopy.Mark) string {
 		return ""
 	}
 	isKept := keepsWholeURL || isPathPublic
-	mark = httpcopy.Mark{Path: m.levelAfter(mark.Path, outcome, isKept), Origin: m.levelAfter(mark.Origin, outcome, isKept)}
+	mark.Path = m.levelAfter(mark.Path, outcome, isKept)
+	mark.Origin = m.levelAfter(mark.Origin, outcome, isKept)
+	mark.IsOfBackend = m.isOfBackend(mark)
 	m.note(header, url, to, mark, outcome)
 	return to
 }

@@ -87,7 +87,7 @@ func prepareURL(pr *httputil.ProxyRequest, target *url.URL) error {
 		restoreQuery(pr)
 	}
 	sendTo(pr, target)
-	hasLookedThrough := httpcopy.LookThrough(pr.Out)
+	hasLookedThrough := httpcopy.LookThrough(pr)
 	if hasLookedThrough { // sendTo has told only the nearest mount
 		noteUpstream(pr, httpcopy.SentPath(target))
 	}

@@ -68,6 +68,8 @@ func NewProxyTransport() *ProxyTransport {
 //
 // To pass interim responses on, give the proxy the field Transport instead, which does none of this, and so lets a Destination leave its folder.
 // Then set the headers of your middleware in ModifyResponse, and do not put the proxy inside a TimeoutHandler, which would turn an error into 200.
+// Also set IdleConnTimeout below the backend's limit, since that transport sends a POST on any idle connection. So does a
+// ProxyTransport with the requests of an [http.Client].
 //
 // [the manual]: https://github.com/readdress/readdress/blob/main/docs/proxy-settings.md#time-limits
 type ProxyTransport struct {

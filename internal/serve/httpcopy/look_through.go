@@ -9,24 +9,30 @@ package httpcopy
 import (
 	"context"
 	"fmt"
-	"net/http"
+	"net/http/httputil"
 )
 
-// LookThrough gives out, the request that a proxy is preparing, the Record, the public Kinds and the RequestURI from
-// outside the mounts that it can look through. It reports whether there were any. The nearest mount must have its Hop.
-func LookThrough(out *http.Request) bool {
+// LookThrough gives pr.Out the Record, the public Kinds and the RequestURI from outside the mounts that its proxy can look
+// through, and reports whether there were any. Call it once the nearest mount has been given its Hop. Each of those mounts
+// gets a copy of that, so that it can still map the headers which the proxy leaves to it.
+func LookThrough(pr *httputil.ProxyRequest) bool {
+	out := pr.Out
 	nearest := transparentMount(out.Context())
 	if nearest == nil {
 		return false
 	}
-	hop := *nearest.Hop()
-	hop.looksThrough = true
+	if EscapedPath(pr.In.URL, pr.In.RequestURI) != nearest.Record.NewPath { // a handler behind the mount has changed it
+		return false
+	}
+	ctx := &outsideContext{Context: out.Context(), hop: *nearest.Hop()}
+	ctx.hop.looksThrough = true
 	outermost := nearest
 	for m := nearest; m != nil; m = transparentMount(m.Record.Context) {
-		m.SetHop(&hop)
+		m.SetHop(&ctx.hop)
 		outermost = m
 	}
-	*out = *out.WithContext(&outsideContext{Context: out.Context(), outside: outermost.Record.Context})
+	ctx.outside = outermost.Record.Context
+	*out = *out.WithContext(ctx)
 	out.RequestURI = outermost.Original.RequestURI
 	return true
 }
@@ -41,11 +47,11 @@ func transparentMount(ctx context.Context) *Mount {
 	if earlier == nil {
 		return nil
 	}
-	// A Mount has no Program either, but changes the path unless it is at the root. If the path has changed in any way, even
-	// by http.StripPrefix, the earlier rewrite cannot be undone on it.
+	// A Mount has no Program either, but changes the path unless it is at the root. So can cleaning, or an http.StripPrefix in
+	// front of the mount. The earlier rewrite could then not be undone.
 	keepsPath := rec.Before.Path == earlier.NewPath && rec.NewPath == earlier.NewPath
-	hasOwnPublic := ctx.Value(publicKindsKey{}) != nil // which has an effect only inside a mount
-	if !keepsPath || hasOwnPublic {
+	hasPublicBehind := ctx.Value(publicKindsKey{}) != nil // which needs this mount to have any effect
+	if !keepsPath || hasPublicBehind {
 		return nil
 	}
 	return rec.mount
@@ -61,6 +67,7 @@ func (rec *Record) IsLookedThrough() bool {
 type outsideContext struct {
 	context.Context
 	outside context.Context
+	hop     Hop // of the mounts in between; it is here to save an allocation
 }
 
 func (c *outsideContext) Value(key any) any {

@@ -23,22 +23,20 @@ func (rec *Record) Goal() (level Level) {
 
 // A Mark has the levels of one value. Its origin is the scheme and host of a URL, or the Domain of a cookie.
 type Mark struct {
-	Path, Origin Level
-	IsOfBackend  bool // it comes from a backend's own header, so a proxy has decided on it
-	NeedsNoCopy  bool // it is a token whose Path is no longer the application's; see rewritehttp/mapper_token.go
+	Path, Origin  Level
+	IsOfBackend   bool // it comes from a backend's own header, so a proxy has decided on it
+	IsCopyDecided bool // it is a token that has got its copy, or is to get none; see rewritehttp/mapper_token.go
 }
 
 // Unmarked is the Mark of a value that no place has seen.
 var Unmarked = Mark{Path: Unmapped, Origin: Unmapped}
-
-// IsUnmapped reports whether no place has mapped any part of the value.
-func (m Mark) IsUnmapped() bool { return m.Path == Unmapped && m.Origin == Unmapped }
 
 // A Marked is the result of a place for one cookie or URL.
 type Marked struct {
 	Header, From, To string
 	Mark
 	IsDerived bool // a rewrite has been undone on its path, and no explicit mapping has applied
+	IsCopy    bool // it is the copy of a token, which the place has added
 }
 
 // A MarkList has the results of one place, and never changes.

@@ -13,8 +13,10 @@ type follower = inspect.Follower[rewrite.URL]
 // A followedSite is a Site with the method that a follower needs, which Site itself must not export.
 type followedSite Site
 
-// Follow looks only at what a request gets, and not at which route takes it. So two Sites that treat all requests alike
-// also map all responses alike, on which the proofs of package analysis rely.
+// Follow returns the URLs with which a GET for u, without headers, can reach the upstream of f.Backend.
+//
+// It looks only at what that request gets, and not at which route takes it or which headers were asked about. So two Sites
+// that treat all requests alike also map all responses alike, on which the proofs of package analysis rely.
 func (site *followedSite) Follow(f follower, u rewrite.URL) (sent []rewrite.URL) {
 	request := Request{URL: u, Header: new(inspect.UnknownHeader), Port: f.Port}
 	var d Decision
@@ -25,7 +27,7 @@ func (site *followedSite) Follow(f follower, u rewrite.URL) (sent []rewrite.URL)
 		return nil
 	}
 	upstream := upstreamOf(f.Backend.(*ingress.Backend))
-	for i := range d.backends() { // several may share the upstream, and differ in their rules
+	for i := range d.backends() { // none after a redirect; several may share the upstream, and differ in their rules
 		forward := d.Forward(i, nil)
 		if forward.Status == 0 && forward.Backend.Weight > 0 && upstreamOf(forward.Backend) == upstream {
 			sent = append(sent, forward.URL)
