@@ -60,7 +60,7 @@ import (
 //   - 408 if the client has paused its upload for too long, or run past a read deadline. That error is a refusal too.
 //   - 413 for an [http.MaxBytesError].
 //   - 499 if the request's context was canceled, as it is when the client has left.
-//   - 500 if a handler has used up the body by parsing the form, as FormValue does, and has not put a copy back.
+//   - 500 if a handler has used up the body by parsing a form with fields, as FormValue does, and has not put a copy back.
 //     That error matches ErrRefused too, since the backend is not to blame.
 //   - 504 for a timeout.
 //   - 502 for anything else.

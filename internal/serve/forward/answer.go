@@ -34,7 +34,7 @@ func Settle(res *http.Response) error {
 	case !u.isHTTP1():
 		wasGivenBack := u.claim()
 		if wasGivenBack { // the body was left open for another backend, and holds the window of its connection
-			u.close()
+			u.closeBody()
 		}
 	case res.StatusCode == http.StatusSwitchingProtocols:
 		canSwitch := u.finishBeforeTunnel()
@@ -139,7 +139,7 @@ func (u *upload) awaitEnd(deadline time.Time) outcome {
 func (u *upload) discardBehindPage() outcome {
 	isWhole := u.discard(wholeRest, maxDiscard)
 	if expects100(u.in) { // a pending read would then keep the page from the client
-		u.close()
+		u.closeBody()
 	}
 	if isWhole || u.is(unread) {
 		return nothingIsLeft
@@ -210,7 +210,7 @@ func (a *earlyAnswer) Close() error {
 	} else { // it would close the connection on a client that is still sending
 		u.discard(wholeRest, maxSilence)
 	}
-	u.close()
+	u.closeBody()
 	u.update(func() { u.hasOpenAnswer = false })
 	if u.hasPendingRead() { // a transport for HTTP/2 would wait for that read
 		go a.body.Close()

@@ -28,8 +28,8 @@ func (s Sender) Send(r *http.Request) (*http.Response, error) {
 	return s.send(r)
 }
 
-// send repeats a request that has avoided a stale connection, and one that only reads if it has got a surplus. idle.go and
-// reuse.go explain those words. Each repetition has used up one such connection.
+// send repeats a request that has avoided a stale connection, and a GET or HEAD that has got a surplus. idle.go and
+// reuse.go explain those words. Each repetition has closed one such connection.
 func (s Sender) send(r *http.Request) (*http.Response, error) {
 	if needsHTTP1(s.Transport, r) {
 		s.Transport = cloneForHTTP1(s.Transport)
@@ -38,8 +38,9 @@ func (s Sender) send(r *http.Request) (*http.Response, error) {
 	const maxTries = 5 // after a surplus, since the backend may make a new one each time
 	for try := 1; ; try++ {
 		res, err := newExchange(s, r).run()
-		mayRepeat := err == errStale || err == errSurplus && onlyReads(r) && try < maxTries
-		if !mayRepeat {
+		wasNotSent := err == errStale // which needs no limit, since the idle connections run out
+		isWorthRepeating := err == errSurplus && isSafeToRepeat(r) && try < maxTries
+		if !wasNotSent && !isWorthRepeating {
 			return res, err
 		}
 	}
@@ -52,7 +53,7 @@ type exchange struct {
 	sent         http.Request  // the copy that the transport gets
 	trace        httptrace.ClientTrace
 	outerGotConn func(httptrace.GotConnInfo) // the hook of the given request, or nil
-	cancel       context.CancelCauseFunc     // of the request that is sent; nil if that only reads
+	cancel       context.CancelCauseFunc     // of the request that is sent; nil if that is safe to repeat
 	began        time.Time                   // from which the other times are counted
 	request      *requestBody                // nil if there is none
 	response     responseBody                // set once, before state.response leaves waiting
@@ -72,7 +73,7 @@ func newExchange(s Sender, r *http.Request) *exchange {
 	x := &exchange{Sender: s, given: r, sent: *r, began: time.Now()}
 	x.state = state{request: done, hasServer: ctx.Value(http.ServerContextKey) != nil, isHTTP1: r.ProtoMajor < 2}
 	x.sent.Close = r.Close || takeSuspect(s.Transport, r)
-	if !onlyReads(r) {
+	if !isSafeToRepeat(r) {
 		ctx, x.cancel = context.WithCancelCause(ctx)
 	}
 	if hasBody(r) {
@@ -109,6 +110,12 @@ func (x *exchange) run() (*http.Response, error) {
 		x.end() // first, since it waits for a read that may show the cause
 		return nil, x.cause(err)
 	}
+	x.accept(res)
+	return res, nil
+}
+
+// accept puts the response under the clock, and tells the request's body of it.
+func (x *exchange) accept(res *http.Response) {
 	x.move(func() {
 		x.response = responseBody{x: x, body: res.Body, isEarly: x.state.request != done}
 		if res.ProtoMajor == 1 {
@@ -127,7 +134,6 @@ func (x *exchange) run() (*http.Response, error) {
 		x.request.noteAnswer(res.StatusCode)
 	}
 	res.Request = x.given
-	return res, nil
 }
 
 func (x *exchange) advanceResponse(next flow) {

@@ -22,19 +22,20 @@ const DefaultIdleConnTimeout = time.Minute
 
 const maxFreshTime = 1500 * time.Millisecond
 
-// onlyReads reports whether r can be sent twice without harm.
-func onlyReads(r *http.Request) bool {
+// isSafeToRepeat reports whether r can be sent twice without harm.
+func isSafeToRepeat(r *http.Request) bool {
 	return !hasBody(r) && (r.Method == http.MethodGet || r.Method == http.MethodHead)
 }
 
 // mustAvoid reports whether x has got a stale connection that it must not use.
 func (x *exchange) mustAvoid(info httptrace.GotConnInfo) bool {
 	isStale := info.IdleTime > maxFreshTime && x.Transport.IdleConnTimeout == DefaultIdleConnTimeout
-	if !isStale || onlyReads(x.given) || x.speaksHTTP2(info.Conn) {
+	if !isStale || isSafeToRepeat(x.given) || x.speaksHTTP2(info.Conn) {
 		return false
 	}
 	// If the transport is repeating the request itself, it may have read the body, which a new exchange would then lack.
-	return x.holds(func() bool { return x.use.conn == nil })
+	isFirstConnection := x.holds(func() bool { return x.use.conn == nil })
+	return isFirstConnection
 }
 
 // avoid closes conn, and makes x fail with errStale. The request's body stays unread and open for the next exchange.

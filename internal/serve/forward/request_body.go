@@ -28,10 +28,13 @@ const (
 //	interrupt      the clock, when it has given up     ends a read from the client that is pending
 type requestBody struct {
 	x      *exchange
-	upload *upload // nil if there is none
+	upload *upload       // nil if there is none
+	start  startingPoint // of the upload
 
 	// These are guarded by the lock of x.
 	source       io.Reader // the body of the given request, after any bytes that are being repeated
+	hasRead      bool      // a read of source has begun
+	length       int64     // the bytes that the transport has got since the last rewind
 	custody      custody
 	invitation   invitation
 	isRepeatable bool   // rewind may succeed; that ends with a response, with a header that is sent by HTTP/1, or beyond maxReplay
@@ -51,7 +54,7 @@ func (x *exchange) addRequestBody() {
 	u := uploadOf(r)
 	if isSameUpload := u != nil && (r.Body == u || r.URL.Host == u.address); isSameUpload {
 		b.upload = u
-		u.latest.Store(x)
+		b.start = u.join(x)
 	}
 	if expects100(r) {
 		b.invitation = asked
@@ -72,6 +75,7 @@ func (b *requestBody) Read(p []byte) (int, error) {
 		b.awaitLeaveToRead()
 		if b.custody == withTransport {
 			source = b.source
+			b.hasRead = true
 			b.x.state.request = reading
 		}
 	})
@@ -79,7 +83,10 @@ func (b *requestBody) Read(p []byte) (int, error) {
 		return 0, errStopped
 	}
 	n, err := source.Read(p)
+	var length int64
 	b.x.move(func() {
+		b.length += int64(n)
+		length = b.length
 		b.x.state.request = writing
 		b.invitation = settled
 		b.isRepeatable = b.isRepeatable && b.x.use.isHTTP2 && len(b.kept)+n <= maxReplay
@@ -87,6 +94,9 @@ func (b *requestBody) Read(p []byte) (int, error) {
 			b.kept = append(b.kept, p[:n]...)
 		}
 	})
+	if err == io.EOF && b.upload != nil && b.upload.isOnlyRest(b.start, length) {
+		return 0, errSpent
+	}
 	return n, err
 }
 
@@ -116,6 +126,7 @@ func (b *requestBody) rewind() (io.ReadCloser, error) {
 	}
 	b.source = io.MultiReader(bytes.NewReader(b.kept), b.source)
 	b.kept = nil
+	b.length = 0
 	b.custody = withTransport
 	x.state.request = waiting
 	return b, nil
@@ -174,13 +185,13 @@ func (b *requestBody) end() {
 		if u.length < 0 && b.x.response.isEarly && u.is(flowing) {
 			u.Close()
 		}
-		u.readyForNextAttempt()
+		u.leave(b.x.holds(func() bool { return b.hasRead }))
 	}
 }
 
 func (b *requestBody) interrupt() {
 	if b.upload != nil {
-		b.upload.close()
+		b.upload.closeBody()
 		return
 	}
 	loanFor(b.x.given).cutReads()

@@ -42,8 +42,10 @@ type upload struct {
 	stage         stage
 	followsClose  bool  // Close has been called since the last read began, so the next read is the first of an attempt
 	isReading     bool  // a read of source is pending, and a middleware's reader allows no second one beside it
+	wasSent       bool  // an exchange that is over has begun to read it; see upload_rest.go
 	total         int64 // the bytes that have been read from source
 	failure       error // of the transport's read, if the backend is not to blame for it
+	discardErr    error // of the last read by which the rest was discarded
 	hasOpenAnswer bool  // an early answer is being passed on, which will end the upload when it is closed
 }
 
@@ -56,21 +58,24 @@ func WrapUpload(pr *httputil.ProxyRequest) {
 	if !hasBody(out) {
 		return
 	}
-	u := &upload{in: pr.In, source: out.Body, length: out.ContentLength, address: out.URL.Host, loan: loanFor(out), began: time.Now()}
-	u.hasForm = len(pr.In.PostForm) > 0 || pr.In.MultipartForm != nil
+	u := &upload{
+		in:      pr.In,
+		source:  out.Body,
+		length:  out.ContentLength,
+		hasForm: len(pr.In.PostForm) > 0 || pr.In.MultipartForm != nil,
+		address: out.URL.Host,
+		loan:    loanFor(out),
+		began:   time.Now(),
+	}
 	stored, isStored := out.Body.(io.ReadSeeker)
 	switch {
 	case !isStored || !u.isHTTP1():
 		*out = *out.WithContext(context.WithValue(out.Context(), uploadKey{}, u))
 		out.Body = u
-	case !u.hasSubstitute(): // it can be rewound for another backend, so the transport must not close it
-		out.Body = seekingNopCloser{stored}
+	case !u.hasSubstitute():
+		out.Body = &storedBody{ReadSeeker: stored, hasForm: u.hasForm}
 	}
 }
-
-type seekingNopCloser struct{ io.ReadSeeker }
-
-func (seekingNopCloser) Close() error { return nil }
 
 // loanFor returns the Loan by which a read of the body of r can be ended. A mirror that reads from a pipe gets an
 // empty one, because it may share the context of the client's request, and must not cut that off.
@@ -102,7 +107,8 @@ func (u *upload) hasSubstitute() bool {
 	return isOtherType || isComparable(u.source) && u.source != u.in.Body // which would panic for a struct with a slice
 }
 
-// raise is the only function that changes the stage. It ignores one that is not higher. The caller has the lock.
+// raise is the only function that changes the stage. It ignores one that is not higher, and keeps the Loan's count of
+// flowing uploads. The caller has the lock.
 func (u *upload) raise(next stage) {
 	if next <= u.stage {
 		return
@@ -117,7 +123,7 @@ func (u *upload) raise(next stage) {
 }
 
 // claim notes that no other backend will get the upload, although nothing may have been read yet. It reports whether
-// the transport had given the upload back, which is to call Close without having read.
+// the upload had been given back.
 func (u *upload) claim() (wasGivenBack bool) {
 	u.update(func() {
 		wasGivenBack = u.isGivenBack()
@@ -126,13 +132,14 @@ func (u *upload) claim() (wasGivenBack bool) {
 	return wasGivenBack
 }
 
-// isGivenBack is as for claim. The caller has the lock.
+// isGivenBack reports whether a transport has called Close without reading. The caller has the lock.
 func (u *upload) isGivenBack() bool { return u.stage == unread && u.followsClose }
 
-// readyForNextAttempt is called when a transport that has given the upload back is sure to make no more reads.
-// Otherwise Read would take the first read of the next attempt for a late one, and close the body of an HTTP/2 client.
-func (u *upload) readyForNextAttempt() {
+// leave is called by an exchange whose transport is sure to make no more reads. If that has given the upload back, the Close
+// is forgotten. Otherwise Read would take the first read of the next attempt for a late one, and close an HTTP/2 client's body.
+func (u *upload) leave(hasRead bool) {
 	u.update(func() {
+		u.wasSent = u.wasSent || hasRead
 		if u.isGivenBack() {
 			u.followsClose = false
 		}

@@ -1,6 +1,6 @@
 package forward
 
-// Ending an upload that its backend no longer reads. There are two steps, discard and close, and both leave an unread
+// Ending an upload that its backend no longer reads. There are two steps, discard and closeBody, and both leave an unread
 // upload alone: another backend may still get it, and reading it would tell a client that expects a 100 to continue.
 //
 // In HTTP/2, it is enough to close the body. In HTTP/1, the rest of the upload still arrives on the connection. If that
@@ -27,7 +27,8 @@ const (
 	shortRest = 256 << 10 // the server would discard as much by itself, but wait for it without a limit
 )
 
-// Close ends an attempt, and with it an upload that the attempt has claimed.
+// Close ends an attempt. It leaves an unread upload to the next attempt, and one with an open answer to earlyAnswer.Close.
+// Any other is discarded and closed.
 func (u *upload) Close() error {
 	if u.hasSubstitute() { // which stays open for now if it is unread, but has to be closed in the end
 		context.AfterFunc(u.in.Context(), func() { u.source.Close() })
@@ -35,11 +36,11 @@ func (u *upload) Close() error {
 	var endsNow bool
 	u.update(func() {
 		u.followsClose = true
-		endsNow = u.stage != unread && !u.hasOpenAnswer // or else earlyAnswer.Close will end it
+		endsNow = u.stage != unread && !u.hasOpenAnswer
 	})
 	if endsNow {
 		u.discard(shortRest, maxSilence)
-		u.close()
+		u.closeBody()
 	}
 	return nil
 }
@@ -49,7 +50,7 @@ func (u *upload) Close() error {
 func Abandon(w http.ResponseWriter, r *http.Request) {
 	if u := uploadOf(r); u != nil && u.isHTTP1() && !u.is(complete) {
 		u.claim()
-		u.close()
+		u.closeBody()
 		w.Header().Set("Connection", "close")
 	}
 }
@@ -74,25 +75,24 @@ func (u *upload) discard(maxBytes int64, patience time.Duration) (isWhole bool) 
 	}
 	deadline := time.Now().Add(u.timeToDiscard())
 	buffer := make([]byte, 32<<10)
-	var readErr error // guarded by the lock
 	u.Lock()
 	defer u.Unlock()
 	start := u.total
-	for u.stage == stopped && readErr == nil && u.total-start < maxBytes && time.Now().Before(deadline) {
+	for u.stage == stopped && u.discardErr == nil && u.total-start < maxBytes && time.Now().Before(deadline) {
 		if !u.isReading { // or else the transport's last read is still pending, and is waited for in the same way
 			u.isReading = true
-			go u.discardPiece(buffer, &readErr) // without a Loan, nothing could interrupt it
+			go u.discardPiece(buffer) // in a goroutine, because without a Loan nothing can interrupt it
 		}
 		hasRead := u.await(func() bool { return !u.isReading }, min(patience, time.Until(deadline)))
 		if !hasRead {
 			break
 		}
 	}
-	return readErr == io.EOF || u.stage == complete
+	return u.discardErr == io.EOF || u.stage == complete
 }
 
 // discardPiece makes one read for discard. That never completes the upload, since the transport lacks these bytes.
-func (u *upload) discardPiece(buffer []byte, readErr *error) {
+func (u *upload) discardPiece(buffer []byte) {
 	n, err := u.source.Read(buffer)
 	u.touch()
 	if IsTimeout(err) { // the server's ReadTimeout cancels the request's context, although the client has not left
@@ -101,7 +101,7 @@ func (u *upload) discardPiece(buffer []byte, readErr *error) {
 	u.update(func() {
 		u.isReading = false
 		u.total += int64(n)
-		*readErr = err
+		u.discardErr = err
 	})
 }
 
@@ -118,8 +118,8 @@ func (u *upload) timeToDiscard() time.Duration {
 	return limit
 }
 
-// close stops the upload, and closes the body. It may be called more than once.
-func (u *upload) close() {
+// closeBody stops the upload, and closes its source. It may be called more than once.
+func (u *upload) closeBody() {
 	was := u.giveUp(closed)
 	if was == unread || was == closed {
 		return

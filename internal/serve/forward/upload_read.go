@@ -7,6 +7,8 @@ package forward
 //   - A complete upload passes reads on, because a middleware may have stored the body and rewound it. If it has not,
 //     the first read of the next attempt is empty, and becomes an error.
 //
+// All this relies on Close, so upload_rest.go looks after a transport that hides it.
+//
 // The end of the body is not remembered, because a transport that signs a body reads and rewinds it without calling Close.
 
 import (
@@ -58,7 +60,7 @@ func (u *upload) endRead(n int, err error, beginsAttempt bool) error {
 			err = errSpent
 			return
 		}
-		err = u.interpret(err)
+		err = u.errorForTransport(err)
 		if err == io.EOF || u.total == u.length { // a middleware's reader may keep the EOF for the next read
 			u.raise(complete)
 		}
@@ -66,8 +68,9 @@ func (u *upload) endRead(n int, err error, beginsAttempt bool) error {
 	return err
 }
 
-// interpret returns what the transport gets for the error of a read. The caller has the lock.
-func (u *upload) interpret(err error) error {
+// errorForTransport returns what the transport gets for the error of a read, and notes in u.failure one for which the
+// backend is not to blame. The caller has the lock.
+func (u *upload) errorForTransport(err error) error {
 	isEmpty := err == io.EOF && u.total == 0
 	switch {
 	case isEmpty && isSpent(u.source):

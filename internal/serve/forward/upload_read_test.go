@@ -59,6 +59,43 @@ func TestASecondAttemptNeverTakesTheRestForTheWhole(t *testing.T) {
 	}
 }
 
+// hidingClose is a transport that tries twice, and keeps the first attempt from closing the body. If it replays, the second
+// attempt gets a copy of what the first has read, followed by the rest.
+type hidingClose struct {
+	first, second http.RoundTripper
+	replays       bool
+}
+
+func (h hidingClose) RoundTrip(r *http.Request) (*http.Response, error) {
+	var copied bytes.Buffer
+	send := func(next http.RoundTripper, body io.Reader) (*http.Response, error) {
+		attempt := r.Clone(r.Context())
+		attempt.Body = io.NopCloser(body)
+		return next.RoundTrip(attempt)
+	}
+	res, err := send(h.first, io.TeeReader(r.Body, &copied))
+	if err == nil {
+		return res, nil
+	}
+	if !h.replays {
+		copied.Reset()
+	}
+	return send(h.second, io.MultiReader(&copied, r.Body))
+}
+
+func TestATransportThatHidesCloseHasToReplayWhatItHasSent(t *testing.T) {
+	for _, limit := range []int64{10, 500_000, 2_000_000} {
+		for replays, want := range map[bool]string{false: "502 Bad Gateway", true: "200 1200000"} {
+			simulate(t, fmt.Sprint(limit, replays), func(t *testing.T) {
+				proxy, first := proxyTo(hangingUpAfter(t, limit), 1)
+				_, second := proxyTo(serveFunc(t, countBytes), 1)
+				proxy.Transport = hidingClose{first, second, replays}
+				assert.Equal(t, want, outcome(proxy, httptest.NewRequest("POST", "/", dripping(t, 30, 10*time.Millisecond))))
+			})
+		}
+	}
+}
+
 // storing is a transport that reads the body into memory, and gives each attempt a copy.
 type storing struct{ first, second http.RoundTripper }
 
@@ -195,5 +232,25 @@ func TestAFormThatAHandlerHasReadIsNotSentEmpty(t *testing.T) {
 				})
 			}
 		}
+	}
+}
+
+type seekable struct{ *strings.Reader }
+
+func (seekable) Close() error { return nil }
+
+func TestAStoredFormHasToBeRewound(t *testing.T) {
+	for rewinds, want := range map[bool]string{false: "500 Internal Server Error", true: "200 6"} {
+		simulate(t, want, func(t *testing.T) {
+			proxy, _ := proxyTo(serveFunc(t, countBytes), 1)
+			stored := seekable{strings.NewReader("item=7")}
+			r := httptest.NewRequest("POST", "/", stored)
+			r.Header.Set("Content-Type", "application/x-www-form-urlencoded")
+			r.ParseForm()
+			if rewinds {
+				stored.Seek(0, io.SeekStart)
+			}
+			assert.Equal(t, want, outcome(proxy, r))
+		})
 	}
 }

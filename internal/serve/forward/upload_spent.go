@@ -13,13 +13,13 @@ import (
 	"sync"
 )
 
-// spent has the bodies that an upload has read and closed, until their requests end.
+// spent has as its keys the bodies that an upload has read and closed, until their requests end.
 var spent sync.Map
 
 // noteSpent lists the body of u if a second proxy could take it for an empty one.
 func (u *upload) noteSpent() {
 	ctx := u.in.Context()
-	mayLookEmpty := u.length < 0 && u.hasBytes()
+	mayLookEmpty := u.length < 0 && u.hasBytes()                                // with a declared length, the transport notices the lack
 	isSureToEnd := ctx.Value(http.ServerContextKey) != nil && ctx.Done() != nil // or else the entry would never be freed
 	if mayLookEmpty && isSureToEnd && isComparable(u.source) {
 		spent.Store(u.source, true)
