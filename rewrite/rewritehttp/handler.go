@@ -34,7 +34,7 @@ import (
 // There is one exception, so that Handler(nil, nil, proxy) changes no response. A [NewProxy] looks through a Handler without
 // a program, or a Mount at the root, that stands directly between it and an earlier rewrite. It then undoes that rewrite and
 // honors a [Public] outside, as it would without the Handler. It does not look through if the path has changed since
-// that rewrite, or if a Public stands between the Handler and the proxy.
+// that rewrite, if [TrustHTTPS] has believed the request only since then, or if a Public stands between the Handler and the proxy.
 //
 // A Location that equals the request's Referer is left alone if it already lies below the [Prefix], or begins with
 // the same segment as the client's path. If it has a host, its query and fragment may differ from the Referer's.

@@ -176,6 +176,16 @@ func TestAProxyLooksThroughNoOtherHandler(t *testing.T) {
 	}
 }
 
+func TestLookingThroughNeverLosesHTTPS(t *testing.T) {
+	inner := rewritehttp.Handler(nil, nil, newProxy("http://web", sendingHeader("Location", "http://web/login")))
+	for _, handler := range []http.Handler{
+		rewritehttp.Mount("/shop", rewritehttp.TrustHTTPS(inner, always)),
+		rewritehttp.TrustHTTPS(behindRules(inner, rewrite.TrimPathPrefix("/shop")), always),
+	} {
+		assert.Equal(t, "https://shop.example/shop/login", headerOf(handler, read(t, "GET /shop/cart"), "Location"))
+	}
+}
+
 func TestAProxyThatLooksThroughLogsTheClientsPath(t *testing.T) {
 	var logged strings.Builder
 	proxy := newProxy("http://web", showTarget)

@@ -137,6 +137,9 @@ func (u *upload) awaitEnd(deadline time.Time) outcome {
 // discardBehindPage lets the client finish its upload, so that it can keep its connection. Closing the body can take
 // seconds, and so is left until the page has been sent.
 func (u *upload) discardBehindPage() outcome {
+	if u.is(closed) && !u.hasPendingRead() { // an earlier attempt has ended it, and this one has sent a stored copy
+		return nothingIsLeft
+	}
 	isWhole := u.discard(wholeRest, maxDiscard)
 	if expects100(u.in) { // a pending read would then keep the page from the client
 		u.closeBody()

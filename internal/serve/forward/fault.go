@@ -40,12 +40,13 @@ func IsTimeout(err error) bool {
 func clientsFault(requestCtx context.Context, failure error) error {
 	_, isTooLarge := errors.AsType[*http.MaxBytesError](failure)
 	isClosed := errors.Is(failure, http.ErrBodyReadAfterClose) || failure.Error() == "body closed by handler" // HTTP/2 exports none
+	isOfEarlierProxy := errors.Is(failure, errSpent) || errors.Is(failure, errStopped)                        // whose ErrorHandler has passed its upload on
 	switch {
 	case isTooLarge:
 		return failure
 	case IsTimeout(failure): // which has canceled the context too, in HTTP/1
 		return fmt.Errorf("%w: %w", ErrSlowUpload, failure)
-	case isClosed, requestCtx.Err() != nil: // the program has closed the body, or the client has left
+	case isClosed, isOfEarlierProxy, requestCtx.Err() != nil: // the program has ended the body, or the client has left
 		return nil
 	}
 	return fmt.Errorf("rewritehttp: the request's body is broken: %w: %w", failure, rewrite.ErrRefused)

@@ -44,6 +44,7 @@ type upload struct {
 	isReading     bool  // a read of source is pending, and a middleware's reader allows no second one beside it
 	wasSent       bool  // an exchange that is over has begun to read it; see upload_rest.go
 	total         int64 // the bytes that have been read from source
+	size          int64 // the total when it became complete, or 0
 	failure       error // of the transport's read, if the backend is not to blame for it
 	discardErr    error // of the last read by which the rest was discarded
 	hasOpenAnswer bool  // an early answer is being passed on, which will end the upload when it is closed
@@ -108,7 +109,7 @@ func (u *upload) hasSubstitute() bool {
 }
 
 // raise is the only function that changes the stage. It ignores one that is not higher, and keeps the Loan's count of
-// flowing uploads. The caller has the lock.
+// flowing uploads and the size. The caller has the lock.
 func (u *upload) raise(next stage) {
 	if next <= u.stage {
 		return
@@ -118,6 +119,9 @@ func (u *upload) raise(next stage) {
 	}
 	if next == flowing {
 		u.loan.uploads.Add(1)
+	}
+	if next == complete {
+		u.size = u.total
 	}
 	u.stage = next
 }

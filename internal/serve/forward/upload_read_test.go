@@ -96,6 +96,61 @@ func TestATransportThatHidesCloseHasToReplayWhatItHasSent(t *testing.T) {
 	}
 }
 
+func TestARetryBehindASignerHasToRewindTheBodyAgain(t *testing.T) {
+	for rewindsAgain, want := range map[bool]string{false: "502 Bad Gateway", true: "200 1200000"} {
+		simulate(t, want, func(t *testing.T) {
+			stored := bytes.NewReader(make([]byte, 1_200_000))
+			proxy, first := proxyTo(hangingUpAfter(t, 10), 1)
+			_, second := proxyTo(serveFunc(t, countBytes), 1)
+			sign := transportFunc(func(r *http.Request) (*http.Response, error) {
+				io.Copy(io.Discard, r.Body)
+				stored.Seek(0, io.SeekStart)
+				return first.RoundTrip(r)
+			})
+			retry := transportFunc(func(r *http.Request) (*http.Response, error) {
+				if rewindsAgain {
+					stored.Seek(0, io.SeekStart)
+				}
+				return second.RoundTrip(r)
+			})
+			proxy.Transport = secondChance{sign, retry}
+			assert.Equal(t, want, outcome(proxy, httptest.NewRequest("POST", "/", io.NopCloser(stored))))
+		})
+	}
+}
+
+type transportFunc func(*http.Request) (*http.Response, error)
+
+func (f transportFunc) RoundTrip(r *http.Request) (*http.Response, error) { return f(r) }
+
+func TestAFallbackThatFindsTheUploadUsedUpDoesNotBlameTheClient(t *testing.T) {
+	for _, limit := range []int64{10, 2_000_000} {
+		simulate(t, fmt.Sprint(limit), func(t *testing.T) {
+			first, _ := proxyTo(hangingUpAfter(t, limit), 1)
+			second, _ := proxyTo(serveFunc(t, countBytes), 1)
+			first.ErrorHandler = func(w http.ResponseWriter, r *http.Request, _ error) { second.ServeHTTP(w, r) }
+			assert.Equal(t, "502 Bad Gateway", outcome(first, httptest.NewRequest("POST", "/", dripping(t, 30, 0))))
+		})
+	}
+}
+
+func TestARetryWithAStoredCopyKeepsTheClientsConnection(t *testing.T) {
+	simulate(t, "", func(t *testing.T) {
+		stored := make([]byte, 1_200_000)
+		proxy, first := proxyTo(hangingUpAfter(t, 10), 1)
+		_, second := proxyTo(serveFunc(t, countBytes), 1)
+		proxy.Transport = secondChance{first, transportFunc(func(r *http.Request) (*http.Response, error) {
+			r = r.Clone(r.Context())
+			r.Body = io.NopCloser(bytes.NewReader(stored))
+			return second.RoundTrip(r)
+		})}
+		w := httptest.NewRecorder()
+		proxy.ServeHTTP(w, httptest.NewRequest("POST", "/", bytes.NewReader(stored)))
+		assert.Equal(t, "1200000", w.Body.String())
+		assert.Empty(t, w.Header()["Connection"])
+	})
+}
+
 // storing is a transport that reads the body into memory, and gives each attempt a copy.
 type storing struct{ first, second http.RoundTripper }
 

@@ -50,8 +50,9 @@ func transparentMount(ctx context.Context) *Mount {
 	// A Mount has no Program either, but changes the path unless it is at the root. So can cleaning, or an http.StripPrefix in
 	// front of the mount. The earlier rewrite could then not be undone.
 	keepsPath := rec.Before.Path == earlier.NewPath && rec.NewPath == earlier.NewPath
-	hasPublicBehind := ctx.Value(publicKindsKey{}) != nil // which needs this mount to have any effect
-	if !keepsPath || hasPublicBehind {
+	hasPublicBehind := ctx.Value(publicKindsKey{}) != nil                     // which needs this mount to have any effect
+	keepsScheme := rec.IsBehindTLSBalancer() == earlier.IsBehindTLSBalancer() // which a TrustHTTPS between the two changes
+	if !keepsPath || !keepsScheme || hasPublicBehind {
 		return nil
 	}
 	return rec.mount

@@ -60,7 +60,7 @@ func (a *Answer) back(i int, f Header) Back {
 
 	name := textproto.CanonicalMIMEHeaderKey(f.Name)
 	if name == "Link" {
-		b.Steps = append(b.Steps, "assuming that the proxy asks rewritehttp.ModifyResponse to map Link, which by default it does only for URLs with the upstream's address, and for the relations next, prev, first and last if their path lacks the prefix")
+		b.Steps = append(b.Steps, "assuming that the proxy asks rewritehttp.ModifyResponse to map Link, which by default it does only for URLs with the upstream's address, and for the relations next, prev, first and last if their path lacks the prefix or is the one that the upstream was asked for")
 	}
 	becomes, known := apply(inverse, f)
 	b.Becomes, b.Changed = becomes, becomes != f.Value
