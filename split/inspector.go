@@ -2,12 +2,12 @@ package split
 
 import "github.com/readdress/readdress/internal/inspect/insplit"
 
-func init() { insplit.Backends = func(p any) ([]string, []bool) { return p.(*Picker).describe() } }
+func init() { insplit.Backends = func(p any) any { return p.(*Picker).backends() } }
 
-// describe returns the name and the validity of each backend. Package splithttp needs those, and users have their own list.
-func (p *Picker) describe() (names []string, valid []bool) {
+// backends returns the list that p was made from. Package splithttp needs that, and users have their own.
+func (p *Picker) backends() (list []Backend) {
 	for i, m := range p.members {
-		names, valid = append(names, m.name), append(valid, p.isValid(i))
+		list = append(list, Backend{Name: m.name, Weight: m.weight, Invalid: !p.isValid(i)})
 	}
-	return names, valid
+	return list
 }

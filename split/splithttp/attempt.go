@@ -1,5 +1,7 @@
 package splithttp
 
+// Sending a request to one server, and deciding after a failure whether another may get it.
+
 import (
 	"cmp"
 	"errors"
@@ -18,7 +20,7 @@ import (
 // An attempt sends a request to one server, and passes it on after a failure. It has all it needs in one allocation.
 type attempt struct {
 	request
-	turn  turn
+	visit visit
 	proxy httputil.ReverseProxy // a copy of the server's, whose functions belong to this attempt
 	trace httptrace.ClientTrace
 	ctx   httpcopy.LoanContext
@@ -29,12 +31,12 @@ type attempt struct {
 	hasResponse, hasEnded   bool
 }
 
-func (r request) send(w http.ResponseWriter, t turn) {
-	a := &attempt{request: r, turn: t, proxy: *t.proxy}
+func (r request) send(w http.ResponseWriter, v visit) {
+	a := &attempt{request: r, visit: v, proxy: *v.proxy}
 	defer a.end()
 	a.proxy.ModifyResponse, a.proxy.ErrorHandler = a.receive, a.fail
 	a.trace.GetConn, a.trace.GotConn = a.getConn, a.gotConn
-	a.ctx.Context = notes.Begin(r.original, t.version, nil)
+	a.ctx.Context = notes.Begin(r.original, v.version.name, nil)
 	a.ctx.Begin(w)
 	defer a.ctx.End(r.original)
 	a.in = *r.original.WithContext(httptrace.WithClientTrace(&a.ctx, &a.trace))
@@ -48,32 +50,30 @@ func (r request) send(w http.ResponseWriter, t turn) {
 func (a *attempt) end() {
 	if !a.hasEnded {
 		a.hasEnded = true
-		a.pool.locked(func() { a.turn.active-- })
+		a.pool.locked(a.visit.endRequest)
 	}
 }
 
 func (a *attempt) getConn(address string) {
 	a.isDialing.Store(true)
-	if a.turn.address.Load() != address {
-		a.turn.address.Store(address)
-	}
+	a.visit.noteAddress(address)
 }
 
 func (a *attempt) gotConn(httptrace.GotConnInfo) {
 	a.isDialing.Store(false)
 	a.wasConnected.Store(true)
-	a.pool.locked(func() { a.turn.isPaused = false })
+	a.pool.locked(func() { a.visit.lastDial = connected })
 }
 
 // receive is the ModifyResponse of the attempt.
 func (a *attempt) receive(res *http.Response) error {
 	a.hasResponse = true
 	notes.Answered(res)
-	a.pool.locked(func() { a.turn.noteResponse(res.StatusCode) })
+	a.pool.locked(func() { a.visit.noteResponse(res.StatusCode) })
 	if a.body != nil {
 		a.body.isClaimed.Store(true)
 	}
-	if modify := a.turn.proxy.ModifyResponse; modify != nil {
+	if modify := a.visit.proxy.ModifyResponse; modify != nil {
 		return modify(res)
 	}
 	return nil
@@ -102,7 +102,7 @@ func (a *attempt) classify(out *http.Request, err error) failure {
 		return badRequest
 	case isOver && !a.isDialing.Load() && !a.wasConnected.Load():
 		return badRequest
-	case isOver && a.isDialing.Load() && time.Since(a.turn.began) >= time.Second:
+	case isOver && a.isDialing.Load() && time.Since(a.visit.began) >= time.Second:
 		return leftSlowDial
 	case isOver:
 		return clientLeft
@@ -120,11 +120,11 @@ func (a *attempt) fail(w http.ResponseWriter, out *http.Request, err error) {
 	err = cmp.Or(httpcopy.CheckUpgrade(out.Header), err)
 	notes.Fail(out, err)
 	kind, cause := a.classify(out, err), httpcopy.WithoutURL(err)
-	var next turn
+	var next visit
 	a.pool.locked(func() {
-		a.turn.noteFailure(kind, cause)
+		a.visit.noteFailure(kind, cause, a.original.URL.Path)
 		if a.spendTry(kind, out) {
-			next = a.turnAfter(a.turn.health)
+			next = a.visitAfter(a.visit.health)
 		}
 	})
 	if next.server == nil {
@@ -132,7 +132,7 @@ func (a *attempt) fail(w http.ResponseWriter, out *http.Request, err error) {
 		return
 	}
 	if kind != notConnected {
-		a.turn.logf("splithttp: trying another server, because %v has failed: %v", a.turn.server, cause)
+		a.visit.logf("splithttp: trying another server, because %v has failed: %v", a.visit.server, cause)
 	}
 	a.end()
 	a.request.send(w, next) // a new attempt, with a copy of the request's state
@@ -145,7 +145,7 @@ func (a *attempt) spendTry(kind failure, out *http.Request) bool {
 		return a.body == nil || !a.body.isClaimed.Load()
 	case kind == notConnected, kind == brokeOff:
 		a.receiversLeft--
-	case kind == timedOut && !a.turn.hasServedOthers(): // or else it is the request that is slow, here as elsewhere
+	case kind == timedOut && !a.visit.hasServedOthers(): // or else it is the request that is slow, here as elsewhere
 		a.receiversLeft = min(a.receiversLeft-1, 1) // one more at most
 	default:
 		return false
@@ -162,13 +162,13 @@ func (a *attempt) writeError(w http.ResponseWriter, out *http.Request, err error
 	if wrapper, ok := w.(tunnelWriter); ok { // the caller may assert the type of its own
 		w = wrapper.ResponseWriter
 	}
-	switch handle := a.turn.proxy.ErrorHandler; {
+	switch handle := a.visit.proxy.ErrorHandler; {
 	case handle != nil:
 		handle(w, out, err)
 	case errors.Is(err, rewrite.ErrRefused):
 		w.WriteHeader(http.StatusBadRequest)
 	default:
-		a.turn.logf("http: proxy error: %v", httpcopy.WithoutURL(err))
+		a.visit.logf("http: proxy error: %v", httpcopy.WithoutURL(err))
 		w.WriteHeader(http.StatusBadGateway)
 	}
 }

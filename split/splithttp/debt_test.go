@@ -136,6 +136,7 @@ func TestAServerThatWasFrozenAndThenDownReturnsAfterItsWait(t *testing.T) {
 		h := oneVersion(t, proxies)
 		sendSteadily(t, h, 20*time.Second, time.Hour)
 		stuck.answerTime, stuck.isDown = nil, true
+		time.Sleep(10 * time.Second) // the wait after its last timeout
 		count(h, 2)
 		assert.Contains(t, logged.String(), "is paused")
 		stuck.isDown = false
@@ -215,6 +216,48 @@ splithttp: server 0 of version "0" at failing is back
 func TestServersThatAllFailShareTheirTurns(t *testing.T) {
 	a, b := &fakeServer{name: "a", status: 500}, &fakeServer{name: "b", status: 503}
 	assert.Equal(t, map[string]int{"500": 50, "503": 50}, count(oneVersion(t, proxiesOf(a, b)), 100))
+}
+
+func TestServersThatFailTogetherReturnTogether(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var logged strings.Builder
+		proxies := proxiesOf(&fakeServer{name: "a"}, &fakeServer{name: "b"}, &fakeServer{name: "c"}, &fakeServer{name: "d"})
+		for _, proxy := range proxies {
+			proxy.ErrorLog = log.New(&logged, "", 0)
+		}
+		h := oneVersion(t, proxies)
+		for range 40 {
+			outcome(h, request("GET", "/error", ""))
+		}
+		assert.Equal(t, map[string]int{"a": 25, "b": 25, "c": 25, "d": 25}, count(h, 100))
+		assert.Empty(t, logged.String(), "they have not failed for a second")
+	})
+}
+
+func TestAClientThatLeavesEarlyLeavesNoDebt(t *testing.T) {
+	const ms = time.Millisecond
+	for name, c := range map[string]struct {
+		answerTime, patience time.Duration
+		wantBlame            bool
+	}{
+		"sooner than answers take": {400 * ms, 200 * ms, false},
+		"later than answers take":  {100 * ms, 200 * ms, true},
+		"within a second":          {20 * time.Second, 900 * ms, false},
+		"after a second":           {20 * time.Second, 1100 * ms, true},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			usual := func(*http.Request) time.Duration { return c.answerTime }
+			left := &fakeServer{name: "left", answerTime: usual}
+			var pool splithttp.Pool
+			pool.Set(nil, nil, byName(left, &fakeServer{name: "other"}))
+			count(&pool, 2)
+			left.answerTime = frozen
+			for range 10 {
+				ask(&pool, "", "/", c.patience)
+			}
+			assert.Equal(t, c.wantBlame, pool.Servers()[0].Err != nil, name)
+		})
+	}
 }
 
 func TestABurstOfSlowRequestsIsShared(t *testing.T) {

@@ -1,49 +1,99 @@
 // Package splithttp shares requests among the versions of a service, and passes over servers that are down.
 //
 // A version, such as "stable" or "canary", is one backend of a [split.Picker], and has one or more servers. A server is a
-// proxy, usually from rewritehttp.NewProxy. The weights belong to the versions, so losing a server changes no share and
-// moves no user. [Handler] serves fixed servers, and a [Pool] those that change or whose state you want to see.
+// proxy, usually from rewritehttp.NewProxy. The picker's weights belong to the versions, so a server that dies changes no
+// share and moves no user. [Handler] serves fixed, equal servers. A [Pool] adds reloads, sessions, weights for servers,
+// standbys, health checks and drains.
+//
+// One rule decides who gets a request: a server that is down gets none, whereas one that is only behind misses its turns
+// and keeps its sessions. The sections below define these words.
+//
+// # Which server gets a request
+//
+// The picker gives a request its version, by its user if it has one. Each server then has a standing for that request,
+// which is the sum of these marks. Each mark outweighs all before it together:
+//
+//  1. It is a standby.
+//  2. It is silent, as a frozen server is.
+//  3. It has failed its health check, as [Pool.Check] describes.
+//  4. It is paused, because no connection could be made.
+//  5. It is out, by [Pool.SetOut] or [Pool.Drain], or the request has already tried it.
+//
+// A server is down if it has any mark but the first. The candidates are the version's servers with the best standing.
+//
+// If all servers of the version are down, the request goes to a version with a better server, but never to one that is
+// Invalid or has the weight 0. Silence alone takes no request out of a version that has over half of the weight, or one
+// bad page could send everyone to a canary. If no version is better, servers that are down still serve, except those
+// with the last mark.
+//
+// A request with a session goes to the candidate that a weighted hash of the session and the servers' names prefers. So
+// adding or removing a server moves only the sessions that it gains or has had. All other requests go to the candidates
+// in turn, by their weights, and beginning with a random one.
+//
+// # Servers that are behind
+//
+//   - An answer is any response, except a 5xx that is the third or later in a row. Those make a server failing.
+//   - Its debt is the number of requests that it has got since its last answer. A request adds nothing if the proxy
+//     rejects it, or if its client leaves within a second and sooner than recent answers took, as that of a search box does.
+//   - It is behind if (debt − 1) ÷ weight reaches (debt + 1) ÷ weight of a candidate that is not failing. With equal weights,
+//     it owes two more than that one.
+//   - It then misses its turns, but still gets one after each wait. The wait is a second at first, and doubles up to ten
+//     until it responds. When a failing server answers again, the waits of the other failing ones in its version end.
+//
+// Debts and 5xx move no session, wake no standby and change no version, so the errors of a canary stay visible.
+// A server that answers at once can get more than its share.
+//
+// # Servers that are down
+//
+// A request is lost if it times out or breaks off, and its server has sent no response to anyone meanwhile. A loss makes
+// the server silent if that owes three requests, whose beginnings since its last response span a second. If they span a
+// minute, a client that leaves is enough. Silence holds only for the path of the lost request, until one for another path
+// is lost too. Each such loss restarts the wait, at ten seconds unless the request broke off. After each wait, one request
+// tries the server. Any response or failed dial ends the silence.
+//
+// A server is paused for a second after a dial that has failed at once. After one that has taken a second, even if its
+// client has left, it is paused for the whole wait. A request that has tried 16 servers tries no paused one.
+//
+// # An example
+//
+// A version has the servers a and b and a standby, their transport has a ResponseHeaderTimeout of 30 seconds, and a
+// freezes. After two requests it is behind, so b gets its turns. Its sessions stay, because it may only be slow. When the
+// first request times out, a is silent, and its sessions go to b too. If b now refuses a connection, it is paused, and the
+// standby serves everyone. As soon as a answers one of the requests that try it, it takes over from the standby again.
 //
 // # Failover
 //
-// A request goes to another server in two cases:
+// A request goes on to another server in two cases:
 //
 //   - No connection was made, and nothing has read its body.
 //   - It is a GET or HEAD without a body, and has got no readable response, not even a 500. At most three servers
 //     receive it, so that a request which crashes its server cannot reach all of them. After a timeout it goes
-//     on once at most, and only if its server has answered no other request meanwhile.
+//     on once at most, and only if its server has responded to no other request meanwhile.
 //
 // Nothing else is sent twice. An [http.Transport], however, repeats an idempotent request to the same server if a
-// connection fails that it has used before. A request changes its version only if all servers of that version are paused,
-// taken out by [Pool.SetOut] or have failed it, and never to one that is Invalid or has the weight 0.
-//
-// # Servers that are passed over
-//
-// The servers of a version take turns, beginning with a random one. These words say which of them lose their turns:
-//
-//   - An answer is any response, except a 5xx that is the third or later in a row. Those make a server failing.
-//   - Its debt is the number of requests that it has got since its last answer.
-//   - It is paused if it cannot be reached, or if a client has left after waiting a second for a connection to it.
-//   - It is passed over if it is paused, or owes two more than another that is not failing.
-//   - It then still gets one request after each wait. The wait is a second at first, and doubles up to ten until it responds.
-//
-// If no server of its version is sound, a paused one is tried each second. Within that second, it gets a request only if
-// no version has anything else. A server that answers at once can get more than its share. The requests that a frozen one
-// does get wait for the transport's ResponseHeaderTimeout, or until their clients leave.
-//
-// A login by NTLM, Negotiate or Kerberos belongs to its connection, and takes no turn. Its RemoteAddr chooses the version,
-// unless it has a user, and the server. It avoids one that has a [Status].Err or has been behind for a second, unless that
-// has had no request for 15 seconds. A login can fail if such a state changes between its messages.
+// connection fails that it has used before.
 //
 // Connections are noticed through package httptrace. A transport of your own has to pass the request's context on to
 // an http.Transport, and needs another context for a request of its own.
 //
-// # Errors
+// # Logins
 //
-// The share of an Invalid version gets 500, and so does every request if all weights are 0. A request gets 502
-// if no version has a server that is not out. Otherwise the ErrorHandler of the last server that was tried answers.
+// A login by NTLM, Negotiate or Kerberos belongs to its connection. Unless it has a session, its RemoteAddr counts as one.
+// That session also avoids a server which has been behind for a second, until that has had no request for 15 seconds.
+// A login can fail if such a state changes between its messages.
 //
-// A server's ErrorLog gets one line with the cause when it is passed over, and one when it is back. If it may still
-// answer all that it owes, as with long polls, the first line comes only after a minute. The log also gets the other
-// failures after which a request goes on, unless no connection was made.
+// # Errors and the log
+//
+// The share of an Invalid version gets 500, and so does every request if all weights are 0. A request gets 502 if no
+// version has a server that may get it. Otherwise the ErrorHandler of the last server that was tried answers.
+//
+// A server's ErrorLog gets one line for each of these faults, which [Status].Err then repeats, and one when it is back:
+//
+//   - "is paused" and "has failed its health check" come at once.
+//   - "is failing" comes with a 5xx after a second without an answer.
+//   - "is silent" comes at once if that holds for all paths, and for one path only when a request passes the server over.
+//     A server that misses a turn gets this line early, if one of its requests has ended without a response, or if it has
+//     sent none for a minute.
+//
+// The log also gets the other failures after which a request goes on, unless no connection was made.
 package splithttp

@@ -1,6 +1,7 @@
 package splithttp_test
 
 import (
+	"context"
 	"fmt"
 	"io"
 	"log"
@@ -9,6 +10,7 @@ import (
 	"net/http/httputil"
 	"net/url"
 	"strings"
+	"time"
 
 	"github.com/readdress/readdress/rewrite/rewritehttp"
 	"github.com/readdress/readdress/split"
@@ -45,7 +47,7 @@ func ExampleHandler() {
 	// map[canary:10 stable:90]
 }
 
-// A server is drained before it is stopped. It stays out although a reload makes new proxies.
+// A server that is taken out stays out, although a reload makes new proxies.
 func ExamplePool() {
 	var servers []*httptest.Server
 	for _, name := range []string{"a", "b"} {
@@ -76,4 +78,96 @@ func ExamplePool() {
 	// bbb
 	// a is out: true active: 0
 	// b is out: false active: 0
+}
+
+// serverCalled starts a server that answers with its name, and with healthStatus to /healthz.
+func serverCalled(name string, healthStatus int) (*httptest.Server, *httputil.ReverseProxy) {
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Path == "/healthz" {
+			w.WriteHeader(healthStatus)
+		}
+		io.WriteString(w, name)
+	}))
+	return server, rewritehttp.NewProxy(&url.URL{Scheme: "http", Host: server.Listener.Addr().String()})
+}
+
+// answersTo sends eight requests for a target, and counts who has answered.
+func answersTo(h http.Handler, target string) map[string]int {
+	answers := map[string]int{}
+	for range 8 {
+		w := httptest.NewRecorder()
+		h.ServeHTTP(w, httptest.NewRequest("GET", target, nil))
+		answers[w.Body.String()]++
+	}
+	return answers
+}
+
+// The large server gets three requests of four, a session stays on one server, and the standby waits for an outage.
+func ExamplePool_SetServers() {
+	first, large := serverCalled("large", http.StatusOK)
+	second, small := serverCalled("small", http.StatusOK)
+	third, spare := serverCalled("spare", http.StatusOK)
+	defer third.Close()
+
+	pool := &splithttp.Pool{SessionOf: func(r *http.Request) string { return r.URL.Query().Get("session") }}
+	pool.SetServers(nil, nil, map[string]splithttp.Server{
+		"large": {Proxy: large, Weight: 3},
+		"small": {Proxy: small},
+		"spare": {Proxy: spare, IsStandby: true},
+	})
+	fmt.Println(answersTo(pool, "/"))
+	fmt.Println(answersTo(pool, "/?session=ann"))
+	first.Close()
+	second.Close()
+	fmt.Println(answersTo(pool, "/"))
+	// Output:
+	// map[large:6 small:2]
+	// map[large:8]
+	// map[spare:8]
+}
+
+// Server b fails its check, and gets no requests although its pages work.
+func ExamplePool_Check() {
+	first, a := serverCalled("a", http.StatusOK)
+	second, b := serverCalled("b", http.StatusServiceUnavailable)
+	defer first.Close()
+	defer second.Close()
+	var pool splithttp.Pool
+	pool.Set(nil, nil, map[string]*httputil.ReverseProxy{"a": a, "b": b})
+
+	err := pool.Check("/healthz", 10*time.Second) // a program repeats this every few seconds
+	if err != nil {
+		log.Fatal(err)
+	}
+	fmt.Println(answersTo(&pool, "/"))
+	for _, s := range pool.Servers() {
+		fmt.Println(s.Name, "has a fault:", s.Err != nil)
+	}
+	// Output:
+	// map[a:8]
+	// a has a fault: false
+	// b has a fault: true
+}
+
+// Server a finishes its requests before it is restarted, and is put back afterwards.
+func ExamplePool_Drain() {
+	first, a := serverCalled("a", http.StatusOK)
+	second, b := serverCalled("b", http.StatusOK)
+	defer first.Close()
+	defer second.Close()
+	var pool splithttp.Pool
+	pool.Set(nil, nil, map[string]*httputil.ReverseProxy{"a": a, "b": b})
+
+	ctx, cancel := context.WithTimeout(context.Background(), 30*time.Second)
+	defer cancel()
+	err := pool.Drain(ctx, "a")
+	if err != nil {
+		log.Fatal(err)
+	}
+	fmt.Println(answersTo(&pool, "/"))
+	pool.SetOut("a", false)
+	fmt.Println(answersTo(&pool, "/"))
+	// Output:
+	// map[b:8]
+	// map[a:4 b:4]
 }

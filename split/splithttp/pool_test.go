@@ -115,7 +115,12 @@ func TestASetThatPanicsChangesNothing(t *testing.T) {
 	proxies := byName(&fakeServer{name: "a"})
 	pool.Set(nil, nil, proxies)
 	assert.PanicsWithValue(t, `splithttp: server "b" of version 0 is nil: leave it out`, func() { pool.Set(nil, nil, named{"b": nil}) })
-	assert.PanicsWithValue(t, "splithttp: the picker is nil: pass the result of split.New, or give Set exactly one map", func() { pool.Set(nil, nil, proxies, proxies) })
+	assert.PanicsWithValue(t, "splithttp: the picker is nil: pass the result of split.New, or the servers of exactly one version", func() {
+		pool.Set(nil, nil, proxies, proxies)
+	})
+	assert.PanicsWithValue(t, `splithttp: server "b" of version 0 has the weight 1000001: scale the weights of that version down to 1000000 at most`, func() {
+		pool.SetServers(nil, nil, map[string]splithttp.Server{"b": {Proxy: proxies["a"], Weight: split.MaxWeight + 1}})
+	})
 	assert.Equal(t, map[string]int{"a": 1}, count(&pool, 1))
 }
 
@@ -217,8 +222,11 @@ func TestLoginsAloneFindABrokenServerAndItsReturn(t *testing.T) {
 			}
 			return names
 		}
-		answers()
-		assert.EqualValues(t, 2, crashing.requests.Load())
+		assert.Contains(t, answers(), "502")
+		time.Sleep(time.Second - 1)
+		assert.Contains(t, answers(), "502", "it has not been behind for a second")
+		time.Sleep(1)
+		assert.NotContains(t, answers(), "502")
 		crashing.crashes = false
 		time.Sleep(14 * time.Second)
 		assert.NotContains(t, answers(), "crashing", "a try could split a login")

@@ -1,5 +1,7 @@
 package splithttp
 
+// One request, from its arrival to the choice of a server for each attempt.
+
 import (
 	"bufio"
 	"cmp"
@@ -8,6 +10,7 @@ import (
 	"net"
 	"net/http"
 	"sync/atomic"
+	"time"
 
 	"github.com/readdress/readdress/internal/serve/forward"
 	"github.com/readdress/readdress/internal/serve/httpedit"
@@ -20,9 +23,10 @@ type request struct {
 	*generation
 	original *http.Request
 	body     *keptBody // nil if it has none
-	user     uint64    // the hash of the user's ID, or 0
+	session  uint64    // the hash of its session's ID, or 0
 	login    uint64    // the hash of the client's address if it logs in on its connection, or 0
-	version  int       // the one that was picked first, or -1
+	user     uint64    // the hash of its user's ID, or else session, or else login
+	version  int       // its own, which the picker has given it, or -1
 
 	tried         map[*health]bool // the servers that have failed
 	receiversLeft int              // how many more may receive it, so that one which crashes its server cannot reach all
@@ -32,21 +36,19 @@ var errNoServer = errors.New("splithttp: no version that may get the request has
 
 func (g *generation) ServeHTTP(w http.ResponseWriter, original *http.Request) {
 	r := request{generation: g, original: original, receiversLeft: 3}
-	if g.userOf != nil {
-		r.user = split.Hash(g.userOf(original))
-	}
+	r.session = hashOf(g.sessionOf, original)
 	if forward.LoginOf(original.Header) != forward.NoLogin {
 		r.login = split.Hash(original.RemoteAddr)
-		r.user = cmp.Or(r.user, r.login)
 	}
+	r.user = cmp.Or(hashOf(g.userOf, original), r.session, r.login)
 	var err error
 	r.version, err = g.picker.PickHash(r.user)
 	if err != nil {
 		r.turnDown(w, http.StatusInternalServerError, err)
 		return
 	}
-	var first turn
-	g.pool.locked(func() { first = r.nextTurn() })
+	var first visit
+	g.pool.locked(func() { first = r.nextVisit() })
 	if first.server == nil {
 		r.turnDown(w, http.StatusBadGateway, errNoServer)
 		return
@@ -60,6 +62,14 @@ func (g *generation) ServeHTTP(w http.ResponseWriter, original *http.Request) {
 	r.send(w, first)
 }
 
+// hashOf returns the hash of an ID of r, or 0 if idOf is nil or finds none.
+func hashOf(idOf func(*http.Request) string, r *http.Request) uint64 {
+	if idOf == nil {
+		return 0
+	}
+	return split.Hash(idOf(r))
+}
+
 // turnDown answers a request that goes to no server.
 func (r *request) turnDown(w http.ResponseWriter, status int, cause error) {
 	if r.version >= 0 {
@@ -69,27 +79,35 @@ func (r *request) turnDown(w http.ResponseWriter, status int, cause error) {
 	http.Error(w, http.StatusText(status), status)
 }
 
-// nextTurn chooses a server, under the lock. It looks for one that is not paused in the request's version, then in the
-// others by their weights, and then in the same order for any. The turn has no server if none is left.
-func (r *request) nextTurn() turn {
-	for _, worst := range []rank{troubled, paused} {
-		chosen, lacks := r.version, func(v int) bool { return !r.versions[v].has(worst, r.tried) }
-		if lacks(chosen) {
-			chosen, _ = r.picker.PickExcept(r.user, lacks) // which is -1 after an error
-		}
-		if chosen >= 0 {
-			return r.versions[chosen].choose(r.login, r.tried).beginTurn()
-		}
+// nextVisit chooses a server, under the lock. The visit has no server if none is left.
+func (r *request) nextVisit() visit {
+	o := occasion{now: time.Now(), path: r.original.URL.Path, tried: r.tried}
+	v := r.chooseVersion(o)
+	if v == nil {
+		return visit{}
 	}
-	return turn{}
+	return r.chooseServer(v.candidates(o)).beginVisit(o.now)
 }
 
-func (r *request) turnAfter(failed *health) turn {
+func (r *request) chooseServer(c candidates) *server {
+	switch {
+	case r.session != 0:
+		return c.forSession(r.session)
+	case r.login != 0:
+		return c.forLogin(r.login)
+	case len(r.tried) > 0:
+		return c.forRetry()
+	}
+	return c.inTurn()
+}
+
+// visitAfter is nextVisit for a request that a server has failed.
+func (r *request) visitAfter(failed *health) visit {
 	if r.tried == nil {
 		r.tried = map[*health]bool{}
 	}
 	r.tried[failed] = true
-	return r.nextTurn()
+	return r.nextVisit()
 }
 
 // A keptBody stays open as long as another server can get it, although a transport closes it after a failed dial.

@@ -31,10 +31,12 @@ import (
 )
 
 // A fakeServer is a transport that reports its connections as that of net/http does, and answers with its name.
+// It hangs up on any path that begins with /abort, and responds to /error with 500.
 type fakeServer struct {
 	name            string
 	isDown, crashes bool
 	status          int // or 0 for 200
+	healthStatus    int // for /healthz, or 0 for the same as for other paths
 	dialTime        time.Duration
 	answerTime      func(*http.Request) time.Duration // after which it answers, or times out if that is a minute
 	dials, requests atomic.Int32
@@ -48,17 +50,26 @@ func (s *fakeServer) RoundTrip(r *http.Request) (*http.Response, error) {
 		if s.isDown {
 			return nil, errors.New("connection refused")
 		}
-		trace.GotConn(httptrace.GotConnInfo{})
+		if trace.GotConn != nil {
+			trace.GotConn(httptrace.GotConnInfo{})
+		}
 	}
 	s.requests.Add(1)
 	if err := s.await(r); err != nil {
 		return nil, err
 	}
-	if s.crashes {
+	if s.crashes || strings.HasPrefix(r.URL.Path, "/abort") {
 		return nil, io.ErrUnexpectedEOF
 	}
+	status := cmp.Or(s.status, http.StatusOK)
+	switch r.URL.Path {
+	case "/healthz":
+		status = cmp.Or(s.healthStatus, status)
+	case "/error":
+		status = http.StatusInternalServerError
+	}
 	body := io.NopCloser(strings.NewReader(s.name))
-	return &http.Response{StatusCode: cmp.Or(s.status, http.StatusOK), Header: http.Header{}, Body: body, ContentLength: int64(len(s.name)), Request: r}, nil
+	return &http.Response{StatusCode: status, Header: http.Header{}, Body: body, ContentLength: int64(len(s.name)), Request: r}, nil
 }
 
 func (s *fakeServer) await(r *http.Request) error {
@@ -206,6 +217,43 @@ func TestAPausedServerIsTheLastResort(t *testing.T) {
 	})
 }
 
+func TestASlowDialPausesAServerForTheWholeWaitAndARefusalForASecond(t *testing.T) {
+	// The requests come one after the other, a second apart. A slow dial adds its two seconds to that.
+	for dialTime, want := range map[time.Duration]int32{0: 30, 2 * time.Second: 6} {
+		synctest.Test(t, func(t *testing.T) {
+			off := &fakeServer{name: "off", isDown: true, dialTime: dialTime}
+			h := withStandby(&fakeServer{name: "spare"}, off)
+			for range 30 {
+				assert.Equal(t, map[string]int{"spare": 3}, count(h, 3))
+				time.Sleep(time.Second)
+			}
+			assert.Equal(t, want, off.dials.Load(), dialTime)
+		})
+	}
+}
+
+func TestAfterSixteenServersARequestTriesNoPausedOne(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var fakes []*fakeServer
+		for range 100 {
+			fakes = append(fakes, &fakeServer{name: "web", isDown: true})
+		}
+		h := oneVersion(t, proxiesOf(fakes...))
+		dials := func(want string) (n int) {
+			assert.Equal(t, want, outcome(h, request("POST", "/", "order")))
+			for _, s := range fakes {
+				n += int(s.dials.Swap(0))
+			}
+			return n
+		}
+		assert.Equal(t, 100, dials("502"), "none is paused yet")
+		assert.Equal(t, 16, dials("502"))
+		fakes[70].isDown = false
+		time.Sleep(time.Second)
+		assert.LessOrEqual(t, dials("web"), 100)
+	})
+}
+
 // Servers go down, crash, freeze and return at random. The reference is what a user could work out from their states.
 func TestPromisesHoldForAnyFailures(t *testing.T) {
 	random := testseed.Rand(t, 1, 2)
@@ -286,6 +334,24 @@ func TestAllocationsBesideABareProxy(t *testing.T) {
 	for body, want := range map[string]float64{"": 6, "order": 7} {
 		bare, pooled := bareAndPooled(t, proxiesOf(&fakeServer{name: "web"})[0], "POST", body)
 		assert.Equal(t, want, testing.AllocsPerRun(200, pooled)-testing.AllocsPerRun(200, bare), body)
+	}
+}
+
+func TestSessionsWeightsAndStandbysAllocateNothing(t *testing.T) {
+	proxy := proxiesOf(&fakeServer{name: "web"})[0]
+	r, w := request("GET", "/", ""), discardingWriter{}
+	allocations := func(h http.Handler) float64 {
+		return testing.AllocsPerRun(200, func() {
+			clear(w)
+			h.ServeHTTP(w, r)
+		})
+	}
+	for _, session := range []string{"", "ann", "bob", "cyd"} {
+		pool := &splithttp.Pool{SessionOf: func(*http.Request) string { return session }}
+		pool.SetServers(nil, nil, weighted{
+			"a": {Proxy: proxy, Weight: 3}, "b": {Proxy: proxy}, "spare": {Proxy: proxy, Weight: 1000, IsStandby: true},
+		})
+		assert.EqualValues(t, 6, allocations(pool)-allocations(proxy), session)
 	}
 }
 

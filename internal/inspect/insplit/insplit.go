@@ -2,5 +2,5 @@
 // registry, whose imports a program that only uses split would have to link.
 package insplit
 
-// Backends has the name of each backend of a *split.Picker, and says whether it is valid. Package split sets it from init.
-var Backends func(picker any) (names []string, validity []bool)
+// Backends returns the []split.Backend that a *split.Picker was made from. Package split sets it from init.
+var Backends func(picker any) any

@@ -1,0 +1,84 @@
+package splithttp
+
+// Telling a frozen server from one that is slow, or that has one bad page.
+//
+// A lost request is one that has ended without a response, while its server has responded to no other. One of them
+// proves little, because any server has pages that hang. Suppose that a user asks for /report at 0, 5 and 10 seconds,
+// and that the last of these times out. The server is then silent for /report, but keeps that user's other requests.
+// If a request for /cart is lost too, it is silent for all paths.
+
+import "time"
+
+// A silence is the evidence that a server is frozen. Each response and each failed dial resets it.
+type silence struct {
+	span     span  // of the requests that have begun since then
+	lastLoss error // why the latest lost request has ended, or nil if none is lost
+	extent   extent
+	path     string // for the extent onePath
+}
+
+// An extent says for which requests a server is silent.
+type extent int8
+
+const (
+	noPath extent = iota
+	onePath
+	allPaths
+)
+
+// A span lasts from the beginning of one request to that of a later one. The zero span has no request.
+type span struct{ first, latest time.Time }
+
+func (s *span) extendTo(now time.Time) {
+	if s.first.IsZero() {
+		s.first = now
+	}
+	s.latest = now
+}
+
+func (s span) length() time.Duration { return s.latest.Sub(s.first) }
+
+// isSilent reports whether a request for path has to avoid the server. After each wait, one request may try it.
+func (h *health) isSilent(path string, now time.Time) bool {
+	coversPath := h.silence.extent == allPaths || h.silence.extent == onePath && h.silence.path == path
+	return coversPath && !h.wait.isOver(now)
+}
+
+// noteLoss records a lost request, whose kind is timedOut, brokeOff or clientLeft. If the server has had enough
+// chances to respond, it is silent from now on.
+func (s *server) noteLoss(kind failure, cause error, path string) {
+	s.silence.lastLoss = cause
+	if !s.hasHadEnoughChances(kind) {
+		return
+	}
+	s.silence.cover(path)
+	if s.silence.extent == allPaths { // silence for one path is reported only if it costs the server a request
+		s.reportSilence()
+	}
+	s.wait.began = time.Now()
+	if kind != brokeOff { // another try would keep a client waiting, whereas a hang-up is over at once
+		s.wait.length = longestWait
+	}
+}
+
+// hasHadEnoughChances reports whether a loss of this kind makes the server silent. The requests of one burst, such as
+// the images of a page, can all hang for one reason, so they have to span some time.
+func (h *health) hasHadEnoughChances(kind failure) bool {
+	const leastDebt = 3
+	leastSpan := time.Second
+	if kind == clientLeft { // clients also leave a sound server that holds their long polls
+		leastSpan = time.Minute
+	}
+	return h.debt >= leastDebt && h.silence.span.length() >= leastSpan
+}
+
+// cover makes the silence hold for path. A second path makes it hold for all.
+func (s *silence) cover(path string) {
+	switch {
+	case s.extent == noPath:
+		s.extent = onePath
+		s.path = path
+	case s.path != path:
+		s.extent = allPaths
+	}
+}
