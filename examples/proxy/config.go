@@ -94,7 +94,7 @@ func (u *user) check() error {
 
 // load replaces the table, unless the file has an error. Programs, tables and pickers are safe for
 // concurrent use, but cannot be changed, so it builds new ones and stores one pointer.
-func load(name string, down downServers) error {
+func load(name string) error {
 	text, err := os.ReadFile(name)
 	if err != nil {
 		return err
@@ -123,7 +123,7 @@ func load(name string, down downServers) error {
 		log.Printf("%s: %v", name, duplicate)
 	}
 	setPools(t, table.Load())
-	checkHealth(t, down)
+	checkHealth(t)
 	table.Store(t)
 	return nil
 }
@@ -232,7 +232,7 @@ func targetOf(name string) *url.URL {
 	return target
 }
 
-// isAddress reports whether a name can get a health check, for which its port has to be a number.
+// isAddress reports whether a name is a host with an optional port, which has to be a number.
 func isAddress(name string) bool {
 	target := targetOf(name)
 	if target == nil {

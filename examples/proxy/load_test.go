@@ -16,7 +16,7 @@ import (
 func loadText(t *testing.T, text string) ([]route.Route[*service], error) {
 	name := filepath.Join(t.TempDir(), "routes.yaml")
 	require.NoError(t, os.WriteFile(name, []byte(text), 0o600))
-	err := load(name, downServers{})
+	err := load(name)
 	var routes []route.Route[*service]
 	for _, s := range table.Load().All() {
 		routes = append(routes, route.Route[*service]{Pattern: s.Pattern, When: s.When})

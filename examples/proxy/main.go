@@ -88,9 +88,8 @@ func main() {
 	hangup, terminate := make(chan os.Signal, 1), make(chan os.Signal, 1)
 	signal.Notify(hangup, syscall.SIGHUP)
 	signal.Notify(terminate, syscall.SIGTERM)
-	down := make(downServers)
 	listener, err := net.Listen("tcp", *address)
-	err = errors.Join(err, load(*name, down))
+	err = errors.Join(err, load(*name))
 	if err != nil {
 		log.Fatal(err)
 	}
@@ -121,12 +120,12 @@ func main() {
 			shutDown(server, &requests)
 			return
 		case <-hangup:
-			err := load(*name, down)
+			err := load(*name)
 			if err != nil {
 				log.Print("keeping the old routes: ", err)
 			}
 		case <-time.After(healthInterval):
-			checkHealth(table.Load(), down)
+			checkHealth(table.Load())
 		}
 	}
 }

@@ -6,13 +6,11 @@ import (
 	"bufio"
 	"fmt"
 	"io"
-	"maps"
 	"net/http"
 	"net/http/httptest"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"slices"
 	"strings"
 	"sync/atomic"
 	"syscall"
@@ -203,7 +201,7 @@ func TestTheCanaryFollowsItsHealth(t *testing.T) {
 	w.logged("has failed its health check")
 	w.canaryDown.Store(false)
 	w.awaitShare(10)
-	w.logged("is healthy again")
+	w.logged("is back")
 }
 
 func TestReload(t *testing.T) {
@@ -302,15 +300,15 @@ func TestABackendWithoutAnAddressCountsAsDown(t *testing.T) {
 }
 
 // No backend answers before all have been asked, so checks in turn would find only the last one healthy.
-func TestAllBackendsAreAskedOnceAndAtOnce(t *testing.T) {
+func TestAllRoutesCheckAllTheirBackendsAtOnce(t *testing.T) {
 	const count = 5
+	paths := []string{"/a", "/b"}
 	var asked atomic.Int32
 	everyoneAsked := make(chan struct{})
 	var backends []backend
 	for range count {
 		server := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
-			assert.True(t, r.Close, "a check must not occupy a connection")
-			if asked.Add(1) == count {
+			if int(asked.Add(1)) == count*len(paths) {
 				close(everyoneAsked)
 			}
 			select {
@@ -322,7 +320,7 @@ func TestAllBackendsAreAskedOnceAndAtOnce(t *testing.T) {
 		backends = append(backends, backend{Name: server.Listener.Addr().String(), Weight: 1})
 	}
 	var routes []route.Route[*service]
-	for _, path := range []string{"/a", "/b"} {
+	for _, path := range paths {
 		s := &service{Backends: backends}
 		require.NoError(t, s.compile(func(any) {}))
 		routes = append(routes, route.Route[*service]{Pattern: route.Pattern{Path: path}, Value: s})
@@ -332,10 +330,13 @@ func TestAllBackendsAreAskedOnceAndAtOnce(t *testing.T) {
 	bePatient(t)
 
 	setPools(both, nil)
-	down := downServers{}
-	checkHealth(both, down)
-	assert.EqualValues(t, count, asked.Load())
-	assert.Equal(t, slices.Repeat([]bool{false}, count), slices.Collect(maps.Values(down)))
+	checkHealth(both)
+	assert.EqualValues(t, count*len(paths), asked.Load())
+	for _, s := range both.All() {
+		for _, server := range s.pool.Servers() {
+			assert.NoError(t, server.Err)
+		}
+	}
 }
 
 func TestTimeoutLimitsTheWaitForAResponse(t *testing.T) {

@@ -25,7 +25,7 @@ import (
 func loadRoutes(t *testing.T, routes string) {
 	file := filepath.Join(t.TempDir(), "routes.yaml")
 	require.NoError(t, os.WriteFile(file, []byte(routes), 0o600))
-	require.NoError(t, load(file, downServers{}))
+	require.NoError(t, load(file))
 	t.Cleanup(func() { table.Store(nil) })
 }
 
@@ -78,20 +78,20 @@ func TestAReloadContinuesThePickerOfEachRoute(t *testing.T) {
 	assert.Equal(t, map[string]int{"GET stable": 198, "GET canary": 2, "POST stable": 196, "POST canary": 4}, got)
 }
 
-func TestEachChangeOfHealthIsLoggedOnce(t *testing.T) {
+func TestEachChangeOfHealthIsLoggedOnceForEachRoute(t *testing.T) {
 	bePatient(t)
 	var status atomic.Int32
 	shared := listen(t, func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(int(status.Load())) })
 	both := fmt.Sprintf(`
 - {path: /a, backends: [{name: %q, weight: 1}, {name: "ann:secret@h:1", weight: 1}]}
 - {path: /b, backends: [{name: %[1]q, weight: 1}, {name: "ann:secret", weight: 1}, {name: "h:1:ann:secret", weight: 1}]}`, shared)
-	failed, recovered := fmt.Sprintf("%q has failed", shared), fmt.Sprintf("%q is healthy again", shared)
+	failed, recovered := shared+" has failed its health check", shared+" is back"
 	var logged strings.Builder
 	defer log.SetOutput(log.Writer())
 	log.SetOutput(&logged)
 	t.Cleanup(func() { table.Store(nil) })
 
-	file, down := filepath.Join(t.TempDir(), "routes.yaml"), make(downServers)
+	file := filepath.Join(t.TempDir(), "routes.yaml")
 	for i, step := range []struct {
 		routes               string
 		status               int32
@@ -107,47 +107,25 @@ func TestEachChangeOfHealthIsLoggedOnce(t *testing.T) {
 	} {
 		status.Store(step.status)
 		require.NoError(t, os.WriteFile(file, []byte(step.routes), 0o600))
-		require.NoError(t, load(file, down))
-		checkHealth(table.Load(), down)
-		assert.Equal(t, step.failures, strings.Count(logged.String(), failed), "step %d", i)
-		assert.Equal(t, step.recoveries, strings.Count(logged.String(), recovered), "step %d", i)
+		require.NoError(t, load(file))
+		checkHealth(table.Load())
+		assert.Equal(t, 2*step.failures, strings.Count(logged.String(), failed), "step %d", i)
+		assert.Equal(t, 2*step.recoveries, strings.Count(logged.String(), recovered), "step %d", i)
 	}
 	assert.NotContains(t, logged.String(), "secret")
 	assert.Contains(t, logged.String(), "backend 2 counts as down")
 }
 
-// Every chain of redirects ends with 503, so a backend is down only if the check has followed all of it.
-func TestAHealthCheckFollowsRedirectsOnlyWithinItsBackend(t *testing.T) {
+func TestAHealthCheckFollowsNoRedirect(t *testing.T) {
 	bePatient(t)
-	other := listen(t, func(http.ResponseWriter, *http.Request) { t.Error("the check has left its backend") })
-	for _, c := range []struct {
-		location  string
-		redirects int32
-		isHealthy bool
-	}{
-		{"/healthz/", 1, false},
-		{"http://LOCALHOST:PORT/", 1, false},
-		{"again", 10, false},
-		{"again", 11, true},
-		{"https://localhost:PORT/", 1, true},
-		{"http://127.0.0.1:PORT/", 1, true},
-		{"http://localhost:" + targetOf(other).Port(), 1, true},
-		{"https://localhost:not-a-port/", 1, true},
-		{"", 1, true},
-	} {
-		var requests atomic.Int32
-		address := listen(t, func(w http.ResponseWriter, r *http.Request) {
-			n := requests.Add(1)
-			if n > c.redirects {
-				w.WriteHeader(http.StatusServiceUnavailable)
-				return
-			}
-			w.Header().Set("Location", strings.ReplaceAll(c.location, "PORT", targetOf(r.Host).Port()))
-			w.WriteHeader(http.StatusFound)
-		})
-		assert.Equal(t, c.isHealthy, isHealthy(targetOf("localhost:"+targetOf(address).Port())), c)
+	address := listen(t, func(w http.ResponseWriter, r *http.Request) {
+		assert.Equal(t, "/healthz", r.URL.Path)
+		http.Redirect(w, r, "/elsewhere", http.StatusFound)
+	})
+	loadRoutes(t, fmt.Sprintf("- backends: [{name: %s, weight: 1}]", address))
+	for _, s := range table.Load().All() {
+		assert.NoError(t, s.pool.Servers()[0].Err)
 	}
-	assert.True(t, isSameOrigin(targetOf("web"), targetOf("web:80")))
 }
 
 // namedServers starts a server for each name, which answers with the name and keeps no connection.
@@ -183,7 +161,7 @@ func TestLosingAServerMovesNoUser(t *testing.T) {
 		require.Subset(t, before, []string{"stable", "canary"})
 		servers[0].Close()
 		assert.Equal(t, before, versionsOfUsers(), "before the health check")
-		checkHealth(table.Load(), downServers{})
+		checkHealth(table.Load())
 		assert.Equal(t, before, versionsOfUsers(), "after it")
 	}
 }
