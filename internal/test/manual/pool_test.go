@@ -6,12 +6,13 @@ import (
 	"context"
 	"fmt"
 	"net/http"
+	"net/http/httptest"
 	"net/http/httputil"
 	"net/url"
 	"slices"
-	"sync"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/assert"
@@ -36,34 +37,28 @@ func serversInUse(pool *splithttp.Pool) float64 {
 	return float64(len(slices.DeleteFunc(pool.Servers(), isLeftOut)))
 }
 
-var draining sync.Map // the names that have to stay out
-
-func checkHealth(pool *splithttp.Pool) {
-	client := &http.Client{
-		Timeout:       time.Second,
-		Transport:     &http.Transport{DisableKeepAlives: true},
-		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
-	}
-	for _, s := range pool.Servers() {
-		res, err := client.Get("http://" + s.Name + "/healthz")
-		if err == nil {
-			res.Body.Close()
-		}
-		_, isDraining := draining.Load(s.Name)
-		pool.SetOut(s.Name, isDraining || err != nil || res.StatusCode >= 500)
-	}
+func newPool(large, small, spare *httputil.ReverseProxy) *splithttp.Pool {
+	pool := &splithttp.Pool{SessionOf: userOf}
+	pool.SetServers(nil, nil, map[string]splithttp.Server{
+		"large": {Proxy: large, Weight: 3},
+		"small": {Proxy: small},
+		"spare": {Proxy: spare, IsStandby: true},
+	})
+	return pool
 }
 
-func drain(ctx context.Context, pool *splithttp.Pool, name string) error {
-	draining.Store(name, true)
-	if !pool.SetOut(name, true) {
-		return fmt.Errorf("the pool has no server %q", name)
+func checkHealth(ctx context.Context, pool *splithttp.Pool) error {
+	for {
+		err := pool.Check("/healthz", time.Second)
+		if err != nil {
+			return err // the target is malformed
+		}
+		select {
+		case <-ctx.Done():
+			return nil
+		case <-time.After(2 * time.Second):
+		}
 	}
-	isBusy := func(s splithttp.Status) bool { return s.Name == name && s.Active > 0 }
-	for slices.ContainsFunc(pool.Servers(), isBusy) && ctx.Err() == nil {
-		time.Sleep(100 * time.Millisecond)
-	}
-	return ctx.Err()
 }
 
 func TestTheGaugeOmitsADeadServerAcrossReloads(t *testing.T) {
@@ -79,52 +74,45 @@ func TestTheGaugeOmitsADeadServerAcrossReloads(t *testing.T) {
 	assert.EqualValues(t, 1, serversInUse(pool))
 }
 
-func TestTheHealthCheckTakesAServerOutAndPutsItBack(t *testing.T) {
-	var status atomic.Int32
-	backend := serving(t, func(w http.ResponseWriter, r *http.Request) {
-		if r.URL.Path == "/healthz" {
-			w.Header().Set("Location", "/healthz") // which would loop if the check followed it
-			w.WriteHeader(int(status.Load()))
-		}
-	})
-	pool := new(splithttp.Pool)
-	reload(pool, []string{live.ReserveAddr(t), backend.Host}, rewritehttp.NewProxyTransport())
-	for _, c := range []struct{ health, inUse, answer int }{{200, 1, 200}, {503, 0, 502}, {302, 1, 200}} {
-		status.Store(int32(c.health))
-		checkHealth(pool)
-		assert.EqualValues(t, c.inUse, serversInUse(pool), c.health)
-		assert.Equal(t, c.answer, get(pool, "/").Code, c.health)
+func TestASessionStaysOnOneServerUntilOnlyTheStandbyIsLeft(t *testing.T) {
+	proxyCalled := func(name string) *httputil.ReverseProxy {
+		return rewritehttp.NewProxy(serving(t, func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, name) }))
 	}
+	pool := newPool(proxyCalled("large"), proxyCalled("small"), proxyCalled("spare"))
+	serverOf := func(session int) string {
+		w, r := httptest.NewRecorder(), httptest.NewRequest("GET", "/", nil)
+		r.AddCookie(&http.Cookie{Name: "sid", Value: fmt.Sprint(session)})
+		pool.ServeHTTP(w, r)
+		return w.Body.String()
+	}
+	for session := range 20 {
+		first := serverOf(session)
+		assert.NotEqual(t, "spare", first)
+		assert.Equal(t, first, serverOf(session))
+	}
+	require.NoError(t, pool.Drain(t.Context(), "large"))
+	require.NoError(t, pool.Drain(t.Context(), "small"))
+	assert.Equal(t, "spare", serverOf(0))
 }
 
-func TestADrainWaitsForTheRequestsOfItsServer(t *testing.T) {
-	arrived, mayEnd := make(chan struct{}), make(chan struct{})
-	slow := serving(t, func(_ http.ResponseWriter, r *http.Request) {
-		if r.URL.Path != "/healthz" {
-			close(arrived)
-			<-mayEnd
+// A healthTransport answers each request with its status.
+type healthTransport struct{ status atomic.Int32 }
+
+func (h *healthTransport) RoundTrip(r *http.Request) (*http.Response, error) {
+	return &http.Response{StatusCode: int(h.status.Load()), Header: http.Header{}, Body: http.NoBody, Request: r}, nil
+}
+
+func TestTheHealthCheckGoesOnUntilItsContextEnds(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		pool, server := new(splithttp.Pool), new(healthTransport)
+		proxy := rewritehttp.NewProxy(&url.URL{Scheme: "http", Host: "web.example"})
+		proxy.Transport = server
+		pool.Set(nil, nil, map[string]*httputil.ReverseProxy{"web": proxy})
+		go func() { assert.NoError(t, checkHealth(t.Context(), pool)) }()
+		for _, c := range []struct{ status, inUse int32 }{{200, 1}, {503, 0}, {302, 1}} {
+			server.status.Store(c.status)
+			time.Sleep(3 * time.Second)
+			assert.EqualValues(t, c.inUse, serversInUse(pool), c.status)
 		}
-	}).Host
-	t.Cleanup(draining.Clear)
-	pool, transport, status := new(splithttp.Pool), rewritehttp.NewProxyTransport(), make(chan int)
-	reload(pool, []string{slow}, transport)
-	go func() { status <- get(pool, "/").Code }()
-	<-arrived
-	reload(pool, []string{slow, serving(t, http.NotFound).Host}, transport)
-
-	briefly, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
-	defer cancel()
-	assert.ErrorIs(t, drain(briefly, pool, slow), context.DeadlineExceeded)
-	checkHealth(pool)
-	for range 4 {
-		assert.Equal(t, http.StatusNotFound, get(pool, "/").Code)
-	}
-	close(mayEnd)
-	require.NoError(t, drain(t.Context(), pool, slow))
-	assert.Equal(t, http.StatusOK, <-status)
-	assert.ErrorContains(t, drain(t.Context(), pool, "misspelled"), "no server")
-
-	draining.Delete(slow)
-	checkHealth(pool)
-	assert.EqualValues(t, 2, serversInUse(pool))
+	})
 }
