@@ -172,7 +172,9 @@ func (s *service) compile(warn func(any)) error {
 	for _, warning := range program.Lint() {
 		warn(warning)
 	}
-	s.program, s.picker, s.pool = program, picker, new(splithttp.Pool)
+	s.program = program
+	s.picker = picker
+	s.pool = new(splithttp.Pool)
 	for i := range s.Backends {
 		b := &s.Backends[i]
 		err := b.compile()

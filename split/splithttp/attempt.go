@@ -34,8 +34,10 @@ type attempt struct {
 func (r request) send(w http.ResponseWriter, v visit) {
 	a := &attempt{request: r, visit: v, proxy: *v.proxy}
 	defer a.end()
-	a.proxy.ModifyResponse, a.proxy.ErrorHandler = a.receive, a.fail
-	a.trace.GetConn, a.trace.GotConn = a.getConn, a.gotConn
+	a.proxy.ModifyResponse = a.receive
+	a.proxy.ErrorHandler = a.fail
+	a.trace.GetConn = a.getConn
+	a.trace.GotConn = a.gotConn
 	a.ctx.Context = notes.Begin(r.original, v.version.name, nil)
 	a.ctx.Begin(w)
 	defer a.ctx.End(r.original)
@@ -119,7 +121,8 @@ func (a *attempt) classify(out *http.Request, err error) failure {
 func (a *attempt) fail(w http.ResponseWriter, out *http.Request, err error) {
 	err = cmp.Or(httpcopy.CheckUpgrade(out.Header), err)
 	notes.Fail(out, err)
-	kind, cause := a.classify(out, err), httpcopy.WithoutURL(err)
+	kind := a.classify(out, err)
+	cause := httpcopy.WithoutURL(err)
 	var next visit
 	a.pool.locked(func() {
 		a.visit.noteFailure(kind, cause, a.original.URL.Path)

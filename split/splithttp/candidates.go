@@ -14,7 +14,8 @@ type candidates struct {
 	occasion
 	best standing
 
-	leader        *server // see findLeader
+	// The leader is the candidate that the others' debts are compared with. It is looked for only when that is needed.
+	leader        *server
 	isLeaderKnown bool
 }
 
@@ -27,7 +28,8 @@ func (c *candidates) has(s *server) bool { return s.standing(c.occasion) == c.be
 // pick returns one of the candidates that are not avoided, or nil if there is none. It picks by the hash, or by
 // their weights if that is 0.
 func (c *candidates) pick(hash uint64, isAvoided func(*server) bool) *server {
-	i, err := c.picker.PickExcept(hash, func(i int) bool { return !c.has(c.servers[i]) || isAvoided(c.servers[i]) })
+	isSkipped := func(i int) bool { return !c.has(c.servers[i]) || isAvoided(c.servers[i]) }
+	i, err := c.picker.PickExcept(hash, isSkipped)
 	if err != nil {
 		return nil
 	}
@@ -85,12 +87,14 @@ func (c *candidates) inTurn() *server {
 // one that is in no doubt. It takes no turn, or the server that has failed could be the next request's first choice too.
 func (c *candidates) forRetry() *server {
 	isInDoubt := func(s *server) bool { return c.isBehind(s) || s.isFailing() || s.isOverdue(c.now) }
-	if s := c.pick(0, isInDoubt); s != nil {
-		return s
+	s := c.pick(0, isInDoubt)
+	if s == nil {
+		s = c.pick(0, c.isBehind)
 	}
-	return c.pick(0, c.isBehind)
+	return s
 }
 
+// mustWait reports whether s misses its turn.
 func (c *candidates) mustWait(s *server) bool { return c.isBehind(s) && !s.wait.isOver(c.now) }
 
 // isBehind reports whether s would owe at least as much as the leader, for their weights, even if one request of its
@@ -112,7 +116,8 @@ func (c *candidates) isBehind(s *server) bool {
 func (c *candidates) findLeader() (leader *server) {
 	least := math.Inf(1)
 	for _, s := range c.servers {
-		if owed := s.debtByWeight(+1); owed < least && !s.isFailing() && c.has(s) {
+		owed := s.debtByWeight(+1)
+		if owed < least && !s.isFailing() && c.has(s) {
 			leader = s
 			least = owed
 		}

@@ -90,13 +90,15 @@ func newCheckRequest(target string) (*http.Request, error) {
 	return r, err
 }
 
+// errPassed ends the proxy's work on a check that has passed.
 var errPassed = errors.New("splithttp: the check has passed")
 
 // sendCheck returns why the server fails a check, or nil. It does not need the lock.
 func (s *server) sendCheck(r *http.Request) (cause error) {
 	// A Rewrite may panic without the values that a middleware gives each request. No http.Server would recover that here.
 	defer func() {
-		if value := recover(); value != nil {
+		value := recover()
+		if value != nil {
 			cause = fmt.Errorf("its proxy has panicked: %v", value)
 		}
 	}()

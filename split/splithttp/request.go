@@ -26,7 +26,7 @@ type request struct {
 	session  uint64    // the hash of its session's ID, or 0
 	login    uint64    // the hash of the client's address if it logs in on its connection, or 0
 	user     uint64    // the hash of its user's ID, or else session, or else login
-	version  int       // its own, which the picker has given it, or -1
+	own      int       // the index of the version that the picker has given it, or -1
 
 	tried         map[*health]bool // the servers that have failed
 	receiversLeft int              // how many more may receive it, so that one which crashes its server cannot reach all
@@ -42,7 +42,7 @@ func (g *generation) ServeHTTP(w http.ResponseWriter, original *http.Request) {
 	}
 	r.user = cmp.Or(hashOf(g.userOf, original), r.session, r.login)
 	var err error
-	r.version, err = g.picker.PickHash(r.user)
+	r.own, err = g.picker.PickHash(r.user)
 	if err != nil {
 		r.turnDown(w, http.StatusInternalServerError, err)
 		return
@@ -72,8 +72,8 @@ func hashOf(idOf func(*http.Request) string, r *http.Request) uint64 {
 
 // turnDown answers a request that goes to no server.
 func (r *request) turnDown(w http.ResponseWriter, status int, cause error) {
-	if r.version >= 0 {
-		notes.Edit(r.original, func(f *notes.Facts) { f.Version = r.versions[r.version].name })
+	if r.own >= 0 {
+		notes.Edit(r.original, func(f *notes.Facts) { f.Version = r.versions[r.own].name })
 	}
 	notes.Fail(r.original, cause)
 	http.Error(w, http.StatusText(status), status)

@@ -3,10 +3,13 @@ package splithttp_test
 // When a server is silent, and when a request leaves its version, with a simulated clock.
 
 import (
+	"fmt"
 	"log"
 	"net/http"
+	"os"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -178,4 +181,60 @@ func TestAFailedCheckChangesTheVersionUnlessAllFail(t *testing.T) {
 		askFor(&pool, time.Second, time.Hour, "/report/1", "/report/2", "/report/3", "/report/4")
 		assert.Equal(t, map[string]int{"stable": 9, "canary": 1}, count(&pool, 10), "nor does the majority's silence then")
 	})
+}
+
+// A thawingServer is frozen until a time, behind a transport that waits two seconds for a response.
+type thawingServer struct {
+	fakeServer
+	thawsAt time.Time
+}
+
+func (s *thawingServer) RoundTrip(r *http.Request) (*http.Response, error) {
+	const timeout = 2 * time.Second
+	if time.Until(s.thawsAt) > timeout {
+		time.Sleep(timeout)
+		return nil, os.ErrDeadlineExceeded
+	}
+	time.Sleep(time.Until(s.thawsAt))
+	return s.fakeServer.RoundTrip(r)
+}
+
+// These are the pools of bench/cmd/failover. They get 25 requests a second, and one server is frozen for ten seconds.
+func TestAFrozenServerStallsFewRequestsInEachFormOfPool(t *testing.T) {
+	b, c := &fakeServer{name: "b"}, &fakeServer{name: "c"}
+	for name, form := range map[string]struct {
+		weight    uint32
+		others    weighted
+		sessionOf func(*http.Request) string
+		atMost    int32
+	}{
+		"weights":  {2, weighted{"b": withWeight(b, 2), "c": withWeight(c, 1)}, nil, 5},
+		"sessions": {1, weighted{"b": withWeight(b, 1), "c": withWeight(c, 1)}, sessionOf, 20},
+		"standby":  {1, weighted{"b": asStandby(b)}, nil, 52},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			proxy := proxyTo("a", "")
+			proxy.Transport = &thawingServer{thawsAt: time.Now().Add(10 * time.Second)}
+			form.others["a"] = splithttp.Server{Proxy: proxy, Weight: form.weight}
+			pool := &splithttp.Pool{SessionOf: form.sessionOf}
+			pool.SetServers(nil, nil, form.others)
+			var stalled atomic.Int32
+			var all sync.WaitGroup
+			for n := range 400 {
+				all.Go(func() {
+					began := time.Now()
+					r := request([]string{"GET", "POST"}[n%2], "/cart", "")
+					r.Header.Set("Session", fmt.Sprint(n))
+					outcome(pool, r)
+					if time.Since(began) > time.Second {
+						stalled.Add(1)
+					}
+				})
+				time.Sleep(40 * time.Millisecond)
+			}
+			all.Wait()
+			assert.Positive(t, stalled.Load(), name)
+			assert.LessOrEqual(t, stalled.Load(), form.atMost, name)
+		})
+	}
 }

@@ -28,9 +28,11 @@ type occasion struct {
 	tried map[*health]bool // the servers that have failed the request
 }
 
+// standing adds up the marks that the server has on this occasion.
 func (s *server) standing(o occasion) standing {
 	isPaused := s.isPaused(o.now)
-	if s.isOut || o.tried[s.health] || isPaused && len(o.tried) >= maxTriedForPaused {
+	isOneTooMany := isPaused && len(o.tried) >= maxTriedForPaused
+	if s.isOut || o.tried[s.health] || isOneTooMany {
 		return excluded
 	}
 	var marks standing

@@ -73,7 +73,7 @@ func (v *version) standing(o occasion) standing { return v.bestStanding(o) &^ st
 // chooseVersion returns the request's own version, unless another has a better standing. It then picks one of the
 // best by their weights. It returns nil if no version has a server left for the request.
 func (r *request) chooseVersion(o occasion) *version {
-	own := r.versions[r.version]
+	own := r.versions[r.own]
 	ownStanding := own.standing(o)
 	if own.isMajority { // one client can make it silent with bad pages, which must not send everyone to a canary
 		ownStanding &^= silent
@@ -92,6 +92,7 @@ func (r *request) chooseVersion(o occasion) *version {
 		return own
 	}
 	own.reportSilentServers(o)
-	i, _ := r.picker.PickExcept(r.user, func(i int) bool { return r.versions[i].standing(o) != best }) // one is left
+	isWorse := func(i int) bool { return r.versions[i].standing(o) > best }
+	i, _ := r.picker.PickExcept(r.user, isWorse) // which cannot fail, since a usable version has the best standing
 	return r.versions[i]
 }
