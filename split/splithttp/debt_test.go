@@ -260,6 +260,43 @@ func TestAClientThatLeavesEarlyLeavesNoDebt(t *testing.T) {
 	}
 }
 
+func TestAFewQuickAnswersDoNotMakeAnEarlyClientLookPatient(t *testing.T) {
+	for quickAnswers, wantBlame := range map[int]bool{5: false, 50: true} {
+		synctest.Test(t, func(t *testing.T) {
+			var pool splithttp.Pool
+			left := &fakeServer{name: "left", answerTime: takesAsLongAsAsked}
+			pool.Set(nil, nil, byName(left))
+			ask(&pool, "", "/search?400ms", time.Hour)
+			count(&pool, quickAnswers)
+			pool.Set(nil, nil, byName(left, &fakeServer{name: "other"}))
+			for range 10 {
+				ask(&pool, "", "/search?400ms", 150*time.Millisecond)
+			}
+			assert.Equal(t, wantBlame, pool.Servers()[0].Err != nil, quickAnswers)
+		})
+	}
+}
+
+func TestARequestThatGoesOnAvoidsAServerWhichHasOwedAnAnswerForASecond(t *testing.T) {
+	for range 20 {
+		synctest.Test(t, func(t *testing.T) {
+			var pool splithttp.Pool
+			owing, down := &fakeServer{name: "owing", answerTime: takesAsLongAsAsked}, &fakeServer{name: "down", isDown: true}
+			pool.Set(nil, nil, byName(owing))
+			go ask(&pool, "", "/?2s", time.Hour)
+			time.Sleep(time.Second)
+			pool.SetServers(nil, nil, weighted{
+				"down": withWeight(down, split.MaxWeight), "owing": withWeight(owing, 1), "idle": withWeight(&fakeServer{name: "idle"}, 1),
+			})
+			got := count(&pool, 1)
+			if down.dials.Load() > 0 { // or else it was one of the two turns in a million that the others have
+				assert.Equal(t, map[string]int{"idle": 1}, got)
+			}
+			time.Sleep(time.Second)
+		})
+	}
+}
+
 func TestABurstOfSlowRequestsIsShared(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var fakes []*fakeServer

@@ -70,6 +70,8 @@
 //     receive it, so that a request which crashes its server cannot reach all of them. After a timeout it goes
 //     on once at most, and only if its server has responded to no other request meanwhile.
 //
+// Without a session, it prefers a candidate that is neither behind nor failing, and has not owed an answer for a second.
+//
 // Nothing else is sent twice. An [http.Transport], however, repeats an idempotent request to the same server if a
 // connection fails that it has used before.
 //

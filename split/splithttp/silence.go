@@ -36,6 +36,14 @@ func (s *span) extendTo(now time.Time) {
 	s.latest = now
 }
 
+// shrinkTo undoes extendTo, given what latest was before.
+func (s *span) shrinkTo(latest time.Time) {
+	s.latest = latest
+	if latest.IsZero() {
+		s.first = time.Time{}
+	}
+}
+
 func (s span) length() time.Duration { return s.latest.Sub(s.first) }
 
 // isSilent reports whether a request for path has to avoid the server. After each wait, one request may try it.

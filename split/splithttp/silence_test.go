@@ -80,6 +80,20 @@ func TestWhatMakesAServerSilent(t *testing.T) {
 	}
 }
 
+func TestARequestThatLeavesNoDebtDoesNotStretchABurst(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		main, spare := &fakeServer{name: "main", answerTime: takesAsLongAsAsked}, &fakeServer{name: "spare"}
+		pool := withStandby(spare, main)
+		askFor(pool, time.Second, time.Hour, "/error?1s", "/error?1s", "/error?1s", "/error?1s") // which leaves a debt
+		leaveEarly := func() { ask(pool, "", "/?1s", time.Millisecond) }
+		leaveEarly()
+		time.Sleep(time.Minute)
+		time.AfterFunc(5*time.Second, leaveEarly)
+		askFor(pool, time.Millisecond, time.Hour, "/?1m", "/?1m", "/?1m")
+		assert.False(t, isSilentFor(pool, spare, "/"))
+	})
+}
+
 func TestALossRestartsTheWaitAtTenSecondsUnlessItBrokeOff(t *testing.T) {
 	for path, wait := range map[string]time.Duration{"/report": 10 * time.Second, "/abort": time.Second} {
 		synctest.Test(t, func(t *testing.T) {

@@ -16,7 +16,7 @@ type visit struct {
 	// The server's state from before the visit, for hasServedOthers and takeBack.
 	responsesBefore uint64
 	waitBefore      wait
-	spanBefore      span
+	latestBefore    time.Time // the end of the span of its silence
 }
 
 // beginVisit adds a request to the debt, and begins a wait.
@@ -25,7 +25,7 @@ func (s *server) beginVisit(now time.Time) visit {
 		s.owesSince = now
 		s.silence = silence{} // which may still have the span of requests that were taken back
 	}
-	v := visit{server: s, began: now, responsesBefore: s.responses, waitBefore: s.wait, spanBefore: s.silence.span}
+	v := visit{server: s, began: now, responsesBefore: s.responses, waitBefore: s.wait, latestBefore: s.silence.span.latest}
 	mayBePassedOver := s.debt >= leastDebtBehind || s.lastDial != connected
 	if mayBePassedOver && s.wait.isOver(now) { // so this is the single request after a wait
 		s.wait.double()
@@ -125,6 +125,6 @@ func (v visit) takeBack() {
 		v.wait = v.waitBefore
 	}
 	if v.silence.span.latest.Equal(v.began) {
-		v.silence.span = v.spanBefore
+		v.silence.span.shrinkTo(v.latestBefore)
 	}
 }
