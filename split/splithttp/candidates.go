@@ -79,7 +79,7 @@ func (c *candidates) inTurn() *server {
 			return s
 		}
 	}
-	// A server with a large weight can have a million turns in a row, which would take too long to use up.
+	// One round was not enough. A server with a large weight can have a million turns in a row, which are too many to use up.
 	return c.pick(0, c.mustWait)
 }
 

@@ -29,8 +29,9 @@ import (
 // and no body is read. A timeout of 0 or less leaves only the limits of the server's transport.
 //
 // A server that has failed gets no requests, unless all others are as badly off. That lasts until it passes a check,
-// or for two minutes after the last one. Check never undoes [Pool.SetOut]. Calls may overlap, and a result is dropped
-// if that of a later call has been applied.
+// or for two minutes after its last failure. A pass after a failure counts as an answer, and so ends a debt, a silence
+// and a pause. Check never undoes [Pool.SetOut]. Calls may overlap, and a result is dropped if that of a later call
+// has been applied.
 //
 // target is a path with an optional query. It can also be a URL, such as https://shop.example/healthz, which stands for
 // a client that has asked for that host and scheme. Check returns an error only if target is malformed, and then sends

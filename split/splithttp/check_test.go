@@ -115,7 +115,7 @@ func TestACheckAsksEachNameOnceAndAtOnceAndAppliesTheResultsTogether(t *testing.
 		for _, s := range pool.Servers() {
 			assert.Equal(t, splithttp.Status{Name: s.Name, Version: s.Version}, s)
 		}
-		time.Sleep(1)
+		time.Sleep(time.Nanosecond)
 		synctest.Wait()
 		for _, s := range pool.Servers() {
 			assert.Error(t, s.Err, s.Name)
@@ -154,7 +154,7 @@ func TestAFailedCheckIsLoggedOnceAndExpiresAfterTwoMinutes(t *testing.T) {
 			time.Sleep(2*time.Minute - 1)
 			assert.Equal(t, map[string]int{"b": 4}, count(&pool, 4))
 		}
-		time.Sleep(1)
+		time.Sleep(time.Nanosecond)
 		assert.NoError(t, pool.Servers()[0].Err)
 		assert.Equal(t, map[string]int{"a": 2, "b": 2}, count(&pool, 4))
 		assert.Equal(t, `splithttp: server "a" of version "0" at a has failed its health check: it has responded with 503

@@ -57,9 +57,10 @@
 // # An example
 //
 // A version has the servers a and b and a standby, their transport has a ResponseHeaderTimeout of 30 seconds, and a
-// freezes. After two requests it is behind, so b gets its turns. Its sessions stay, because it may only be slow. When the
-// first request times out, a is silent, and its sessions go to b too. If b now refuses a connection, it is paused, and the
-// standby serves everyone. As soon as a answers one of the requests that try it, it takes over from the standby again.
+// freezes. After two requests it is behind, so b gets its turns. Its sessions stay, because it may only be slow. After 30
+// seconds, a request for /cart times out, so a is silent for /cart. When one for /login times out too, a is silent for all
+// paths, and all its sessions go to b. If b now refuses a connection, it is paused, and the standby serves everyone. As soon
+// as a responds to one of the requests that try it, it takes over from the standby.
 //
 // # Failover
 //

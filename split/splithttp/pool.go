@@ -57,7 +57,7 @@ type Server struct {
 	// Weight decides its share of the requests and the sessions of its version. 0 counts as 1, and
 	// [split.MaxWeight] is the most.
 	Weight uint32
-	// IsStandby keeps it idle until all other servers of its version are down or are standbys too, like nginx's backup.
+	// IsStandby makes it a backup as in nginx, which serves only while all regular servers of its version are down.
 	IsStandby bool
 }
 

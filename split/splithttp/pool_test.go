@@ -225,7 +225,7 @@ func TestLoginsAloneFindABrokenServerAndItsReturn(t *testing.T) {
 		assert.Contains(t, answers(), "502")
 		time.Sleep(time.Second - 1)
 		assert.Contains(t, answers(), "502", "it has not been behind for a second")
-		time.Sleep(1)
+		time.Sleep(time.Nanosecond)
 		assert.NotContains(t, answers(), "502")
 		crashing.crashes = false
 		time.Sleep(14 * time.Second)

@@ -102,7 +102,7 @@ func TestALossRestartsTheWaitAtTenSecondsUnlessItBrokeOff(t *testing.T) {
 			askFor(pool, 500*time.Millisecond, time.Hour, path, path, path)
 			time.Sleep(wait - 1)
 			assert.True(t, isSilentFor(pool, spare, path), path)
-			time.Sleep(1)
+			time.Sleep(time.Nanosecond)
 			assert.False(t, isSilentFor(pool, spare, path), "one request for %s tries it", path)
 			assert.True(t, isSilentFor(pool, spare, path), path)
 		})

@@ -37,8 +37,10 @@ func serversInUse(pool *splithttp.Pool) float64 {
 	return float64(len(slices.DeleteFunc(pool.Servers(), isLeftOut)))
 }
 
+var sessionOf = userOf
+
 func newPool(large, small, spare *httputil.ReverseProxy) *splithttp.Pool {
-	pool := &splithttp.Pool{SessionOf: userOf}
+	pool := &splithttp.Pool{SessionOf: sessionOf}
 	pool.SetServers(nil, nil, map[string]splithttp.Server{
 		"large": {Proxy: large, Weight: 3},
 		"small": {Proxy: small},
