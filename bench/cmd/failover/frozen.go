@@ -50,6 +50,7 @@ type stalls struct{ requests, stalled, failed atomic.Int32 }
 func (s *stalls) load(bed testbed, length time.Duration, reloads bool) {
 	client := &http.Client{Transport: new(http.Transport), Timeout: time.Minute}
 	defer client.CloseIdleConnections()
+	ask(client, bed.front, 0, false) // examples/proxy listens before its first health check, which must not find the server frozen
 	bed.first.Process.Signal(syscall.SIGSTOP)
 	var all sync.WaitGroup
 	start := time.Now()

@@ -1,7 +1,8 @@
 //go:build linux
 
 // Command failover kills a server under load, and then freezes one, behind examples/proxy and behind nginx. It
-// prints what the clients have seen as Markdown. Run it in the bench folder:
+// also freezes one in pools with weights, sessions and a standby. It prints what the clients have seen as Markdown,
+// and takes about a quarter of an hour. Run it in the bench folder:
 //
 //	go run ./cmd/failover > cmd/results/failover.txt
 //	go run ./cmd/results -from plots/raw.txt
@@ -64,5 +65,9 @@ func run(ctx context.Context, w io.Writer, root string, rounds int, half time.Du
 		fmt.Fprintf(w, "| %s | %d | %d | %d | %d | %.1f ms |\n",
 			p.name, sum.requests, sum.failedGETs, sum.failedPOSTs, sum.movedUsers, sum.lastFailure.Seconds()*1000)
 	}
-	return reportFrozen(ctx, w, folder, rounds, 5*half)
+	err = reportFrozen(ctx, w, folder, rounds, 5*half)
+	if err != nil {
+		return err
+	}
+	return reportForms(ctx, w, folder, rounds, 5*half)
 }

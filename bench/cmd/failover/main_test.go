@@ -36,4 +36,15 @@ func TestLiveOnlyRequestsInFlightFail(t *testing.T) {
 			t.Errorf("requests are missing, or the frozen server has got nothing or its whole share (%v):\n%s", err, &report)
 		}
 	}
+
+	// The server thaws before any timeout here, so only the pool with weights can spare its clients much.
+	for i, f := range forms {
+		var ours, theirs, ignored int
+		_, row, _ = strings.Cut(report.String(), "| "+f.name+" |")
+		_, err = fmt.Sscanf(row, " %d (%d to %d) | %d", &ours, &ignored, &ignored, &theirs)
+		hasWeights := i == 0
+		if err != nil || max(ours, theirs) > 30 || hasWeights && (ours == 0 || ours >= theirs) {
+			t.Errorf("%s: the frozen server has stalled no request, or too many (%v):\n%s", f.name, err, &report)
+		}
+	}
 }

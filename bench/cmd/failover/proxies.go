@@ -36,8 +36,10 @@ http {
     proxy_set_header Connection "";
     proxy_read_timeout 2s;`
 
-var proxies = []proxy{
-	{"examples/proxy", `
+var proxies = []proxy{example, nginx}
+
+var (
+	example = proxy{"examples/proxy", `
 - user: {cookie: session}
   backends:
   - {name: stable, weight: 90, servers: [%[1]s, %[2]s]}
@@ -47,8 +49,8 @@ var proxies = []proxy{
   - {name: web, weight: 1, servers: [%[1]s, %[2]s, %[3]s, %[4]s, %[5]s]}
 `, func(folder, file, address string) []string {
 		return []string{filepath.Join(folder, "proxy"), "-routes", file, "-listen", address, "-timeout", "2s", "-access-log=false"}
-	}},
-	{"nginx", nginxHead + `
+	}}
+	nginx = proxy{"nginx", nginxHead + `
     upstream stable { server %[1]s; server %[2]s; keepalive 64; }
     upstream canary { server %[3]s; keepalive 64; }
     split_clients $cookie_session $version { 90%% stable; * canary; }
@@ -66,8 +68,8 @@ var proxies = []proxy{
 }
 `, func(folder, file, _ string) []string {
 		return []string{"nginx", "-p", folder, "-c", file, "-e", "stderr"}
-	}},
-}
+	}}
+)
 
 // A testbed is the servers of one round, and a proxy in front of them.
 type testbed struct {
@@ -79,33 +81,43 @@ type testbed struct {
 
 // with starts a testbed with one of the configurations of p, and ends it when use returns.
 func (p proxy) with(ctx context.Context, folder, config string, servers int, use func(testbed)) error {
+	return withServers(ctx, folder, servers, func(bed testbed) error {
+		var verbs []any
+		for _, address := range bed.servers {
+			verbs = append(verbs, address)
+		}
+		verbs = append(verbs, bed.front)
+		file := filepath.Join(folder, "config")
+		err := os.WriteFile(file, fmt.Appendf(nil, config, verbs...), 0o600)
+		if err != nil {
+			return err
+		}
+		bed.proxy, err = start(ctx, bed.front, p.command(folder, file, bed.front))
+		if err != nil {
+			return err
+		}
+		defer kill(bed.proxy)
+		use(bed)
+		return nil
+	})
+}
+
+// withServers starts a testbed whose proxy is left to use, and ends it when that returns.
+func withServers(ctx context.Context, folder string, servers int, use func(testbed) error) error {
 	addresses, err := freeAddresses(servers + 1)
 	if err != nil {
 		return err
 	}
-	var verbs []any
-	for _, address := range addresses {
-		verbs = append(verbs, address)
-	}
-	bed, file := testbed{servers: addresses[:servers], front: addresses[servers]}, filepath.Join(folder, "config")
-	err = os.WriteFile(file, fmt.Appendf(nil, config, verbs...), 0o600)
-	if err != nil {
-		return err
-	}
-	for _, address := range addresses {
-		command := []string{filepath.Join(folder, "backend"), address}
-		if address == bed.front {
-			command = p.command(folder, file, address)
-		}
-		cmd, err := start(ctx, address, command)
+	bed := testbed{servers: addresses[:servers], front: addresses[servers]}
+	for _, address := range bed.servers {
+		cmd, err := start(ctx, address, []string{filepath.Join(folder, "backend"), address})
 		if err != nil {
 			return err
 		}
 		defer kill(cmd)
-		bed.first, bed.proxy = cmp.Or(bed.first, cmd), cmd // the proxy is started last
+		bed.first = cmp.Or(bed.first, cmd)
 	}
-	use(bed)
-	return nil
+	return use(bed)
 }
 
 func freeAddresses(n int) (addresses []string, err error) {
