@@ -126,7 +126,7 @@ func (a *attempt) fail(w http.ResponseWriter, out *http.Request, err error) {
 	var next visit
 	a.pool.locked(func() {
 		a.visit.noteFailure(kind, cause, a.original.URL.Path)
-		if a.spendTry(kind, out) {
+		if a.countReceiver(kind, out) {
 			next = a.visitAfter(a.visit.health)
 		}
 	})
@@ -141,12 +141,12 @@ func (a *attempt) fail(w http.ResponseWriter, out *http.Request, err error) {
 	a.request.send(w, next) // a new attempt, with a copy of the request's state
 }
 
-// spendTry counts this server if it may have received the request, and reports whether another may get it.
-func (a *attempt) spendTry(kind failure, out *http.Request) bool {
+// countReceiver counts this server if it may have received the request, and reports whether another may get it.
+func (a *attempt) countReceiver(kind failure, out *http.Request) bool {
 	switch {
 	case kind == notConnected && !a.wasConnected.Load(): // no server has seen it, so any method may go on
 		return a.body == nil || !a.body.isClaimed.Load()
-	case kind == notConnected, kind == brokeOff:
+	case kind == notConnected, kind == brokeOff: // after an earlier connection, the server may have got it in both cases
 		a.receiversLeft--
 	case kind == timedOut && !a.visit.hasServedOthers(): // or else it is the request that is slow, here as elsewhere
 		a.receiversLeft = min(a.receiversLeft-1, 1) // one more at most

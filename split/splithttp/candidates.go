@@ -46,7 +46,7 @@ func (c *candidates) forSession(hash uint64) *server {
 	return c.pick(hash, func(*server) bool { return false })
 }
 
-// forLogin is like forSession, but avoids a server that has been behind for a second. A younger debt may be that of the
+// forLogin is like forSession, but avoids a server that is behind and whose debt is a second old. A younger debt may be that of the
 // login's own first message, and the second message has to reach the same server.
 //
 // For that reason, the end of a wait does not count either. An avoided server still gets a login after maxUntried, or
@@ -60,13 +60,16 @@ func (c *candidates) forLogin(hash uint64) *server {
 	if !isAvoided(own) {
 		return own
 	}
-	own.reportSilence()
+	own.reportIfUnresponsive()
 	return c.pick(hash, isAvoided)
 }
 
 // inTurn returns the next server that may take its turn. One that may not uses the turn up, so that the others keep
 // their proportions: without b, the order a, b, c, a, b, c becomes a, c, a, c.
 func (c *candidates) inTurn() *server {
+	if c.best == standby { // so all regular servers are passed over, whoever's turn it is
+		c.reportSilentServers(c.occasion)
+	}
 	for range c.servers {
 		i, _ := c.picker.Pick() // the version has a server
 		s := c.servers[i]
@@ -74,7 +77,7 @@ func (c *candidates) inTurn() *server {
 		case !c.has(s):
 			s.reportIfSilent(c.occasion)
 		case c.mustWait(s):
-			s.reportSilence()
+			s.reportIfUnresponsive()
 		default:
 			return s
 		}
@@ -97,9 +100,8 @@ func (c *candidates) forRetry() *server {
 // mustWait reports whether s misses its turn.
 func (c *candidates) mustWait(s *server) bool { return c.isBehind(s) && !s.wait.isOver(c.now) }
 
-// isBehind reports whether s would owe at least as much as the leader, for their weights, even if one request of its
-// debt were the leader's. With equal weights, that means two more. The leader itself is never behind, so avoiding
-// all that are behind always leaves a candidate.
+// isBehind reports whether (debt − 1) ÷ weight of s reaches (debt + 1) ÷ weight of the leader. With equal weights, s then owes
+// two more. The leader itself is never behind, so avoiding all that are behind always leaves a candidate.
 func (c *candidates) isBehind(s *server) bool {
 	if s.debt < leastDebtBehind { // which spares most requests the search
 		return false

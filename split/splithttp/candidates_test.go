@@ -92,6 +92,15 @@ func TestASessionGoesByTheNamesAndWeightsOfTheServersAlone(t *testing.T) {
 	assert.Equal(t, map[string]int{"a": 10, "b": 40, "c": 20}, count(pool, 70), "requests without a session take turns")
 }
 
+func TestAServerWithTheNameOfItsVersionGetsNoMoreSessions(t *testing.T) {
+	pool := &splithttp.Pool{SessionOf: sessionOf}
+	pool.Set(pickerOf(t, split.Backend{Name: "stable", Weight: 3}, split.Backend{Name: "canary", Weight: 1}), nil,
+		byName(&fakeServer{name: "stable"}), byName(&fakeServer{name: "canary"}, &fakeServer{name: "canary-2"}))
+	sessions := tally(homes(pool, 2000))
+	assert.InDelta(t, 250, sessions["canary"], 50)
+	assert.InDelta(t, 250, sessions["canary-2"], 50)
+}
+
 func TestOnlyTheSessionsOfAServerThatIsGoneMove(t *testing.T) {
 	for how, remove := range map[string]func(pool *splithttp.Pool, a, b, c *fakeServer){
 		"reload":  func(pool *splithttp.Pool, _, b, c *fakeServer) { pool.Set(nil, nil, byName(b, c)) },

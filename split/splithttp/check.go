@@ -39,6 +39,7 @@ import (
 //
 // The GET passes the Rewrite and the Transport of a server's proxy, but no handler in front of the pool, so it meets
 // no Mount and no rules. It reaches no ModifyResponse, ErrorHandler or access log, and is not counted as Active.
+// It has no RemoteAddr. A name that is in several versions is asked once, through its first proxy.
 func (p *Pool) Check(target string, timeout time.Duration) error {
 	r, err := newCheckRequest(target)
 	if err != nil {
@@ -154,7 +155,7 @@ func (s *server) noteCheck(number uint64, cause error) {
 		if !earlier.hasFailed(s.check.failedAt) {
 			s.reportFailedCheck(cause)
 		}
-	case !earlier.failedAt.IsZero():
+	case !earlier.failedAt.IsZero(): // even if that failure has expired
 		// It has recovered, so this counts as an answer. Other passes do not, since its pages can be broken all the same.
 		s.lastDial = connected
 		s.noteSignOfLife()

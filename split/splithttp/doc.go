@@ -5,8 +5,8 @@
 // share and moves no user. [Handler] serves fixed, equal servers. A [Pool] adds reloads, sessions, weights for servers,
 // standbys, health checks and drains.
 //
-// One rule decides who gets a request: a server that is down gets none, whereas one that is only behind misses its turns
-// and keeps its sessions. The sections below define these words.
+// One rule decides who gets a request: a server that is down gets none while there is a better one, whereas one that is only
+// behind misses its turns and keeps its sessions. The sections below define these words.
 //
 // # Which server gets a request
 //
@@ -35,6 +35,7 @@
 //   - An answer is any response, except a 5xx that is the third or later in a row. Those make a server failing.
 //   - Its debt is the number of requests that it has got since its last answer. A request adds nothing if the proxy
 //     rejects it, or if its client leaves within a second and sooner than recent answers took, as that of a search box does.
+//     Answers are no longer recent once such clients have waited for three seconds in all without a new one.
 //   - It is behind if (debt − 1) ÷ weight reaches (debt + 1) ÷ weight of a candidate that is not failing. With equal weights,
 //     it owes two more than that one.
 //   - It then misses its turns, but still gets one after each wait. The wait is a second at first, and doubles up to ten
@@ -46,10 +47,10 @@
 // # Servers that are down
 //
 // A request is lost if it times out or breaks off, and its server has sent no response to anyone meanwhile. A loss makes
-// the server silent if that owes three requests, whose beginnings since its last response span a second. If they span a
-// minute, a client that leaves is enough. Silence holds only for the path of the lost request, until one for another path
-// is lost too. Each such loss restarts the wait, at ten seconds unless the request broke off. After each wait, one request
-// tries the server. Any response or failed dial ends the silence.
+// the server silent if its debt is at least three, and the requests since its last response have begun over at least a
+// second. If they have begun over a minute, a client that leaves is enough. Silence holds only for the path of the lost
+// request, until one for another path is lost too. Each such loss restarts the wait, at ten seconds unless the request broke
+// off. After each wait, one request tries the server. Any response or failed dial ends the silence.
 //
 // A server is paused for a second after a dial that has failed at once. After one that has taken a second, even if its
 // client has left, it is paused for the whole wait. A request that has tried 16 servers tries no paused one.
@@ -71,6 +72,7 @@
 //     receive it, so that a request which crashes its server cannot reach all of them. After a timeout it goes
 //     on once at most, and only if its server has responded to no other request meanwhile.
 //
+// Once it has tried all servers of its version, it goes on to another version, even from a majority to a canary.
 // Without a session, it prefers a candidate that is neither behind nor failing, and has not owed an answer for a second.
 //
 // Nothing else is sent twice. An [http.Transport], however, repeats an idempotent request to the same server if a
@@ -82,7 +84,7 @@
 // # Logins
 //
 // A login by NTLM, Negotiate or Kerberos belongs to its connection. Unless it has a session, its RemoteAddr counts as one.
-// That session also avoids a server which has been behind for a second, until that has had no request for 15 seconds.
+// That session also avoids a server which is behind and has had a debt for a second, until that has had no request for 15 seconds.
 // A login can fail if such a state changes between its messages.
 //
 // # Errors and the log
@@ -90,7 +92,8 @@
 // The share of an Invalid version gets 500, and so does every request if all weights are 0. A request gets 502 if no
 // version has a server that may get it. Otherwise the ErrorHandler of the last server that was tried answers.
 //
-// A server's ErrorLog gets one line for each of these faults, which [Status].Err then repeats, and one when it is back:
+// A server's ErrorLog gets a line for these faults, which [Status].Err then repeats, and one when it is back. Of "is failing" and
+// "is silent", it gets only the first.
 //
 //   - "is paused" and "has failed its health check" come at once.
 //   - "is failing" comes with a 5xx after a second without an answer.

@@ -30,7 +30,7 @@ func (p *Pool) SetOut(name string, isOut bool) bool {
 // In both cases, the server stays out until SetOut puts it back.
 func (p *Pool) Drain(ctx context.Context, name string) error {
 	idle, err := p.beginDrain(name)
-	if idle == nil {
+	if idle == nil { // the name is unknown, or nothing is active
 		return err
 	}
 	select {

@@ -18,6 +18,7 @@ type health struct {
 	errorsInARow int           // how many of its latest responses were a 5xx
 	responses    uint64        // all that it has ever sent
 	answerTime   time.Duration // about as long as the slowest of its recent answers took, up to a second
+	excusedTime  time.Duration // the sum of the waits of the clients that have left without a debt, since its last answer
 	wait         wait
 
 	lastDial dialResult  // which decides whether it is paused
@@ -28,7 +29,10 @@ type health struct {
 	address atomic.Value // the string that its transport has last dialed, which unlike a URL no client can choose
 }
 
-func (h *health) isFailing() bool { return h.errorsInARow >= 3 }
+// leastErrorsFailing is the number of 5xx in a row from which a server is failing.
+const leastErrorsFailing = 3
+
+func (h *health) isFailing() bool { return h.errorsInARow >= leastErrorsFailing }
 
 // isOverdue reports whether its debt had lasted for a second at that time.
 func (h *health) isOverdue(at time.Time) bool {
@@ -40,6 +44,8 @@ const leastDebtBehind = 2
 
 // A wait spaces the requests to a server that is passed over. Each request begins one, and when that is over, the
 // server may have one more. The zero wait is over.
+//
+// A server has one wait, whether it is behind, silent or paused. A loss and a failed dial restart it too.
 type wait struct {
 	began  time.Time
 	length time.Duration // 0 counts as shortestWait

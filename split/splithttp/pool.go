@@ -139,11 +139,15 @@ func (p *Pool) set(picker *split.Picker, userOf func(*http.Request) string, list
 	defer p.mu.Unlock()
 	for _, s := range slices.Concat(lists...) {
 		s.pool = p
-		s.health = new(health)
-		if namesake := cmp.Or(g.byName[s.name], p.current().byName[s.name]); namesake != nil {
+		if namesake := g.byName[s.name]; namesake != nil { // in an earlier version
 			s.health = namesake.health
+			continue
 		}
-		g.byName[s.name] = cmp.Or(g.byName[s.name], s)
+		g.byName[s.name] = s
+		s.health = new(health)
+		if predecessor := p.current().byName[s.name]; predecessor != nil {
+			s.health = predecessor.health
+		}
 	}
 	p.latest.Store(g)
 	return g

@@ -160,6 +160,7 @@ func TestNoSessionOfASoundServerEverMoves(t *testing.T) {
 	}
 }
 
+// The requests are POSTs, because a GET that has crashed all stable servers goes on to the canary like any other retry.
 func TestNoRequestOfASoundMajorityReachesACanary(t *testing.T) {
 	random := testseed.Rand(t, 235, 2)
 	for range 25 {

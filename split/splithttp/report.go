@@ -33,11 +33,13 @@ func (p *Pool) Servers() (list []Status) {
 	return list
 }
 
-// A report is what the log has been told about a server.
+// A report is what the log has been told about a server. Of the faults that requests show, it gets each pause, but only
+// the first of the others, so that a server which both fails and times out does not fill it.
 type report struct {
 	ofRequests error // the fault that requests have shown, until the server answers
+	isOfPause  bool  // ofRequests is a pause
 	ofCheck    error // the fault that a check has shown, which holds only as long as that check's result
-	isOpen     bool  // the line "is back" has yet to follow
+	owesIsBack bool  // the line "is back" has yet to follow
 }
 
 // fault returns the Err of the server's Status.
@@ -54,50 +56,63 @@ var (
 	errIsBack   = errors.New("is back")
 )
 
-// reportFault logs a fault that requests have shown. what follows the server's name, as in "is paused".
-func (s *server) reportFault(what error) {
-	s.report.ofRequests = s.tell(what)
-	s.report.isOpen = true
+// isFaultKnown reports whether the log has a fault that requests have shown, and that may still hold.
+func (h *health) isFaultKnown() bool {
+	isOutdated := h.report.isOfPause && h.lastDial == connected
+	return h.report.ofRequests != nil && !isOutdated
 }
 
-// reportOnce is reportFault, unless requests have already shown a fault.
-func (s *server) reportOnce(what error) {
-	if s.report.ofRequests == nil {
-		s.reportFault(what)
+// reportFault logs a fault that requests have shown, unless one is known. what follows the server's name, as in "is failing".
+func (s *server) reportFault(what error) {
+	if s.isFaultKnown() {
+		return
 	}
+	s.report.ofRequests = s.tell(what)
+	s.report.isOfPause = false
+	s.report.owesIsBack = true
+}
+
+func (s *server) reportPause(cause error) {
+	s.report.ofRequests = s.tell(fmt.Errorf("is paused: %w", cause))
+	s.report.isOfPause = true
+	s.report.owesIsBack = true
 }
 
 func (s *server) reportFailedCheck(cause error) {
 	s.report.ofCheck = s.tell(fmt.Errorf("has failed its health check: %w", cause))
-	s.report.isOpen = true
+	s.report.owesIsBack = true
 }
 
 // reportRecovery is for a server that has answered. It is not back as long as it fails its check.
 func (s *server) reportRecovery() {
 	s.report.ofRequests = nil
-	if s.report.isOpen && s.fault() == nil {
+	if s.report.owesIsBack && s.fault() == nil {
 		s.tell(errIsBack)
-		s.report.isOpen = false
+		s.report.owesIsBack = false
 	}
 }
 
-// reportSilence is for a server that is silent or behind. It says nothing as long as the server may still respond to all
-// that it owes, as with long polls, unless that has gone on for a minute.
-func (s *server) reportSilence() {
+// reportIfUnresponsive is for a server that is passed over, because it is behind or has the mark "silent". The log says "is silent"
+// for both. It says nothing as long as the server may still respond to all that it owes, as with long polls, unless that has
+// gone on for a minute.
+func (s *server) reportIfUnresponsive() {
+	if s.isFaultKnown() { // which spares most calls an allocation
+		return
+	}
 	cause := s.silence.lastLoss
 	since := s.silence.span.first
 	if cause == nil && !since.IsZero() && time.Since(since) >= time.Minute {
 		cause = errNoAnswer
 	}
-	if cause != nil && s.report.ofRequests == nil {
+	if cause != nil {
 		s.reportFault(fmt.Errorf("is silent: %w", cause))
 	}
 }
 
-// reportIfSilent is for a server that a request has passed over, for whatever reason.
+// reportIfSilent is for a server that a request has passed over for its standing, in which silence may be a mark.
 func (s *server) reportIfSilent(o occasion) {
 	if s.standing(o)&silent != 0 {
-		s.reportSilence()
+		s.reportIfUnresponsive()
 	}
 }
 
@@ -136,5 +151,9 @@ func (h *health) noteAddress(address string) {
 }
 
 func (s *server) String() string {
-	return fmt.Sprintf("server %s of version %q at %v", s.label, s.version.name, cmp.Or(s.address.Load(), "an unknown address"))
+	text := fmt.Sprintf("server %s of version %q", s.label, s.version.name)
+	if address, isKnown := s.address.Load().(string); isKnown {
+		text += " at " + address
+	}
+	return text
 }

@@ -21,28 +21,31 @@ import (
 // A request is the state of one request across its attempts.
 type request struct {
 	*generation
-	original *http.Request
-	body     *keptBody // nil if it has none
-	session  uint64    // the hash of its session's ID, or 0
-	login    uint64    // the hash of the client's address if it logs in on its connection, or 0
-	user     uint64    // the hash of its user's ID, or else session, or else login
-	own      int       // the index of the version that the picker has given it, or -1
+	original   *http.Request
+	body       *keptBody // nil if it has none
+	session    uint64    // the hash of its session's ID, or 0
+	login      uint64    // the hash of the client's address if it logs in on its connection, or 0
+	user       uint64    // the hash of its user's ID, or else session, or else login
+	ownVersion int       // the index of the version that the picker has given it, or -1
 
-	tried         map[*health]bool // the servers that have failed
-	receiversLeft int              // how many more may receive it, so that one which crashes its server cannot reach all
+	tried         map[*health]bool // the servers at which it has failed
+	receiversLeft int              // how many more may receive it
 }
+
+// maxReceivers keeps a request which crashes its server from reaching all of them.
+const maxReceivers = 3
 
 var errNoServer = errors.New("splithttp: no version that may get the request has a server, or SetOut has taken all of them out")
 
 func (g *generation) ServeHTTP(w http.ResponseWriter, original *http.Request) {
-	r := request{generation: g, original: original, receiversLeft: 3}
+	r := request{generation: g, original: original, receiversLeft: maxReceivers}
 	r.session = hashOf(g.sessionOf, original)
 	if forward.LoginOf(original.Header) != forward.NoLogin {
 		r.login = split.Hash(original.RemoteAddr)
 	}
 	r.user = cmp.Or(hashOf(g.userOf, original), r.session, r.login)
 	var err error
-	r.own, err = g.picker.PickHash(r.user)
+	r.ownVersion, err = g.picker.PickHash(r.user)
 	if err != nil {
 		r.turnDown(w, http.StatusInternalServerError, err)
 		return
@@ -72,8 +75,8 @@ func hashOf(idOf func(*http.Request) string, r *http.Request) uint64 {
 
 // turnDown answers a request that goes to no server.
 func (r *request) turnDown(w http.ResponseWriter, status int, cause error) {
-	if r.own >= 0 {
-		notes.Edit(r.original, func(f *notes.Facts) { f.Version = r.versions[r.own].name })
+	if r.ownVersion >= 0 {
+		notes.Edit(r.original, func(f *notes.Facts) { f.Version = r.versions[r.ownVersion].name })
 	}
 	notes.Fail(r.original, cause)
 	http.Error(w, http.StatusText(status), status)

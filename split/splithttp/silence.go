@@ -4,14 +4,14 @@ package splithttp
 //
 // A lost request is one that has ended without a response, while its server has responded to no other. One of them
 // proves little, because any server has pages that hang. Suppose that a user asks for /report at 0, 5 and 10 seconds,
-// and that the last of these times out. The server is then silent for /report, but keeps that user's other requests.
-// If a request for /cart is lost too, it is silent for all paths.
+// and that the last of these times out while it has answered none. The server is then silent for /report, but keeps
+// that user's other requests. If a request for /cart is lost too, it is silent for all paths.
 
 import "time"
 
 // A silence is the evidence that a server is frozen. Each response and each failed dial resets it.
 type silence struct {
-	span     span  // of the requests that have begun since then
+	span     span  // of the requests that have begun since the last response or failed dial
 	lastLoss error // why the latest lost request has ended, or nil if none is lost
 	extent   extent
 	path     string // for the extent onePath
@@ -27,7 +27,16 @@ const (
 )
 
 // A span lasts from the beginning of one request to that of a later one. The zero span has no request.
-type span struct{ first, latest time.Time }
+type span struct {
+	first, latest time.Time
+
+	// A request that is taken back while a later one is in progress leaves a gap. If the later one is taken back too, the
+	// span has to shrink past both, as when a search box sends each letter before it gives up the one before.
+	gap extension
+}
+
+// An extension is what one request has done to the end of a span.
+type extension struct{ from, to time.Time }
 
 func (s *span) extendTo(now time.Time) {
 	if s.first.IsZero() {
@@ -36,11 +45,18 @@ func (s *span) extendTo(now time.Time) {
 	s.latest = now
 }
 
-// shrinkTo undoes extendTo, given what latest was before.
-func (s *span) shrinkTo(latest time.Time) {
-	s.latest = latest
-	if latest.IsZero() {
-		s.first = time.Time{}
+// takeBack undoes an extension, or remembers it as the gap if a later request has extended the span again.
+func (s *span) takeBack(e extension) {
+	if e.from.Equal(s.gap.to) {
+		e.from = s.gap.from
+	}
+	if !e.to.Equal(s.latest) {
+		s.gap = e
+		return
+	}
+	s.latest = e.from
+	if s.latest.IsZero() {
+		*s = span{}
 	}
 }
 
@@ -61,7 +77,7 @@ func (s *server) noteLoss(kind failure, cause error, path string) {
 	}
 	s.silence.cover(path)
 	if s.silence.extent == allPaths { // silence for one path is reported only if it costs the server a request
-		s.reportSilence()
+		s.reportIfUnresponsive()
 	}
 	s.wait.began = time.Now()
 	if kind != brokeOff { // another try would keep a client waiting, whereas a hang-up is over at once

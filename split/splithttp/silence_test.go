@@ -7,6 +7,7 @@ import (
 	"log"
 	"net/http"
 	"os"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -92,6 +93,70 @@ func TestARequestThatLeavesNoDebtDoesNotStretchABurst(t *testing.T) {
 		askFor(pool, time.Millisecond, time.Hour, "/?1m", "/?1m", "/?1m")
 		assert.False(t, isSilentFor(pool, spare, "/"))
 	})
+}
+
+func TestOverlappingRequestsThatLeaveNoDebtDoNotStretchABurst(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		spare := &fakeServer{name: "spare"}
+		pool := withStandby(spare, &fakeServer{name: "main", answerTime: takesAsLongAsAsked})
+		ask(pool, "", "/?1s", time.Hour)
+		time.AfterFunc(2*time.Second, func() { askFor(pool, 100*time.Millisecond, 150*time.Millisecond, "/?1s", "/?1s", "/?1s", "/?1s") })
+		askFor(pool, time.Millisecond, time.Hour, "/?1m", "/?1m", "/?1m")
+		assert.False(t, isSilentFor(pool, spare, "/"))
+	})
+}
+
+func TestOneSlowAnswerDoesNotHideAFreezeFromImpatientClients(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		stuck := &fakeServer{name: "stuck", answerTime: takesAsLongAsAsked}
+		var pool splithttp.Pool
+		pool.Set(nil, nil, byName(stuck))
+		ask(&pool, "", "/?1s", time.Hour)
+		stuck.answerTime = frozen
+		pool.Set(nil, nil, byName(stuck, &fakeServer{name: "up"}))
+		askFor(&pool, 500*time.Millisecond, 800*time.Millisecond, slices.Repeat([]string{"/"}, 200)...)
+		assert.Less(t, stuck.requests.Load(), int32(25))
+		assert.ErrorContains(t, pool.Servers()[0].Err, "is silent")
+	})
+}
+
+func TestTheRecoveryOfAFailingServerEndsNoSilenceOfItsPeer(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		spare, stuck, other := &fakeServer{name: "spare"}, &fakeServer{name: "a", answerTime: stallsOnReports}, &fakeServer{name: "b"}
+		pool := withStandby(spare, stuck, other)
+		pool.SetOut("b", true)
+		askFor(pool, time.Second, time.Hour, "/error", "/error", "/error", "/report/1", "/report/2", "/report/3")
+		pool.SetOut("b", false)
+		askFor(pool, time.Millisecond, time.Hour, "/error", "/error", "/error", "/")
+		pool.SetOut("b", true)
+		assert.True(t, isSilentFor(pool, spare, "/"))
+	})
+}
+
+func TestAPauseThatIsOverDoesNotHideASilence(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		server := &fakeServer{name: "a", isDown: true, answerTime: frozen}
+		var pool splithttp.Pool
+		pool.Set(nil, nil, byName(server))
+		ask(&pool, "", "/", time.Hour)
+		assert.ErrorContains(t, pool.Servers()[0].Err, "is paused")
+		server.isDown = false
+		askFor(&pool, time.Second, time.Hour, "/1", "/2", "/3")
+		assert.ErrorContains(t, pool.Servers()[0].Err, "is silent")
+	})
+}
+
+func TestTheFirstRequestThatWakesTheStandbyReportsTheSilence(t *testing.T) {
+	for range 8 { // since the turns begin at random
+		synctest.Test(t, func(t *testing.T) {
+			spare := &fakeServer{name: "spare"}
+			pool := withStandby(spare, &fakeServer{name: "main", answerTime: frozen})
+			askFor(pool, time.Second, time.Hour, "/", "/", "/")
+			require.NoError(t, pool.Servers()[0].Err)
+			assert.True(t, isSilentFor(pool, spare, "/"))
+			assert.ErrorContains(t, pool.Servers()[0].Err, "is silent")
+		})
+	}
 }
 
 func TestALossRestartsTheWaitAtTenSecondsUnlessItBrokeOff(t *testing.T) {

@@ -31,8 +31,8 @@ type occasion struct {
 // standing adds up the marks that the server has on this occasion.
 func (s *server) standing(o occasion) standing {
 	isPaused := s.isPaused(o.now)
-	isOneTooMany := isPaused && len(o.tried) >= maxTriedForPaused
-	if s.isOut || o.tried[s.health] || isOneTooMany {
+	isPastDialLimit := isPaused && len(o.tried) >= maxTriedForPaused
+	if s.isOut || o.tried[s.health] || isPastDialLimit {
 		return excluded
 	}
 	var marks standing

@@ -31,7 +31,7 @@ func newVersions(backends []split.Backend, lists [][]*server) (versions []*versi
 			isUsable:   !b.Invalid && b.Weight > 0,
 			isMajority: 2*uint64(b.Weight) > total,
 			servers:    lists[i],
-			picker:     pickerOf(lists[i]),
+			picker:     pickerOf(lists[i], b.Name),
 		}
 		for _, s := range v.servers {
 			s.version = v
@@ -43,10 +43,14 @@ func newVersions(backends []split.Backend, lists [][]*server) (versions []*versi
 
 // pickerOf returns a picker whose turns begin at random, so that frequent reloads do not favor one server. It has no
 // salt, so a session has the same server in every replica of the proxy, and in every rollout.
-func pickerOf(servers []*server) *split.Picker {
+func pickerOf(servers []*server, versionName string) *split.Picker {
 	backends := make([]split.Backend, len(servers))
 	for i, s := range servers {
 		backends[i] = split.Backend{Name: s.name, Weight: s.weight}
+		// A session may have chosen its version by the same hash, and would then also prefer a server of that name.
+		if s.name == versionName {
+			backends[i].Name += "\x00"
+		}
 	}
 	picker, _ := split.New(backends, &split.Options{Phase: rand.Uint64()}) // mustBeValid has checked the weights
 	return picker
@@ -67,14 +71,14 @@ func (v *version) bestStanding(o occasion) standing {
 	return best
 }
 
-// standing is what versions are compared by. A standby serves its version as well as any other server.
-func (v *version) standing(o occasion) standing { return v.bestStanding(o) &^ standby }
+// standingAmongVersions is that of its best server, except that a standby serves its version as well as any other.
+func (v *version) standingAmongVersions(o occasion) standing { return v.bestStanding(o) &^ standby }
 
 // chooseVersion returns the request's own version, unless another has a better standing. It then picks one of the
 // best by their weights. It returns nil if no version has a server left for the request.
 func (r *request) chooseVersion(o occasion) *version {
-	own := r.versions[r.own]
-	ownStanding := own.standing(o)
+	own := r.versions[r.ownVersion]
+	ownStanding := own.standingAmongVersions(o)
 	if own.isMajority { // one client can make it silent with bad pages, which must not send everyone to a canary
 		ownStanding &^= silent
 	}
@@ -83,16 +87,16 @@ func (r *request) chooseVersion(o occasion) *version {
 	}
 	best := ownStanding
 	for _, v := range r.versions {
-		best = min(best, v.standing(o))
+		best = min(best, v.standingAmongVersions(o))
 	}
 	switch best {
 	case excluded:
 		return nil
-	case ownStanding:
+	case ownStanding: // no version is better
 		return own
 	}
 	own.reportSilentServers(o)
-	isWorse := func(i int) bool { return r.versions[i].standing(o) > best }
+	isWorse := func(i int) bool { return r.versions[i].standingAmongVersions(o) > best }
 	i, _ := r.picker.PickExcept(r.user, isWorse) // which cannot fail, since a usable version has the best standing
 	return r.versions[i]
 }

@@ -3,12 +3,12 @@ package splithttp
 // What the beginning and the outcome of a request change in the health of its server.
 
 import (
-	"fmt"
 	"net/http"
 	"time"
 )
 
-// A visit is one request at one server.
+// A visit is one request at one server. Its own fields never change. Its methods change the server's health, which all
+// visits share.
 type visit struct {
 	*server
 	began time.Time
@@ -16,18 +16,18 @@ type visit struct {
 	// The server's state from before the visit, for hasServedOthers and takeBack.
 	responsesBefore uint64
 	waitBefore      wait
-	latestBefore    time.Time // the end of the span of its silence
+	spanEndBefore   time.Time // of its silence
 }
 
-// beginVisit adds a request to the debt, and begins a wait.
+// beginVisit holds a request against the server until that answers: it adds to the debt and the span, and restarts the wait.
 func (s *server) beginVisit(now time.Time) visit {
 	if s.debt == 0 {
 		s.owesSince = now
 		s.silence = silence{} // which may still have the span of requests that were taken back
 	}
-	v := visit{server: s, began: now, responsesBefore: s.responses, waitBefore: s.wait, latestBefore: s.silence.span.latest}
+	v := visit{server: s, began: now, responsesBefore: s.responses, waitBefore: s.wait, spanEndBefore: s.silence.span.latest}
 	mayBePassedOver := s.debt >= leastDebtBehind || s.lastDial != connected
-	if mayBePassedOver && s.wait.isOver(now) { // so this is the single request after a wait
+	if mayBePassedOver && s.wait.isOver(now) { // this is the single try after a wait, so the next wait is longer
 		s.wait.double()
 	}
 	s.wait.began = now
@@ -50,7 +50,7 @@ func (v visit) noteResponse(status int) {
 	}
 	if v.isFailing() {
 		if v.isOverdue(v.began) { // a moment of errors, as for a page with broken images, is not worth a line
-			v.reportOnce(errFailing)
+			v.reportFault(errFailing)
 		}
 		return
 	}
@@ -76,7 +76,8 @@ func (s *server) endFailing() {
 		return
 	}
 	for _, peer := range s.version.servers {
-		if peer.isFailing() {
+		hasWorseFault := peer.silence.extent != noPath || peer.lastDial != connected // which the same wait holds off
+		if peer.isFailing() && !hasWorseFault {
 			peer.wait = wait{}
 		}
 	}
@@ -85,6 +86,7 @@ func (s *server) endFailing() {
 // clearDebt records an answer.
 func (s *server) clearDebt() {
 	s.debt = 0
+	s.excusedTime = 0
 	if s.lastDial == connected { // one that is stopping still answers its last requests
 		s.reportRecovery()
 	}
@@ -98,17 +100,27 @@ func (v visit) noteFailure(kind failure, cause error, path string) {
 		v.noteFailedDial(cause, took)
 	case kind == afterResponse, v.hasServedOthers():
 		// It has responded since this visit began, so the failure says nothing about it.
-	case kind == badRequest, kind == clientLeft && took < v.answerTime:
-		v.takeBack() // it has had no chance to answer
+	case kind == badRequest:
+		v.takeBack()
+	case kind == clientLeft && v.hasHadNoTime(took):
+		v.excusedTime += took
+		v.takeBack()
 	default:
 		v.noteLoss(kind, cause, path)
 	}
 }
 
+// hasHadNoTime reports whether a client that has left after took has given the server less time than its recent answers needed.
+// A frozen server sends no more answers that could correct answerTime, so that excuses only so much waiting in vain.
+func (h *health) hasHadNoTime(took time.Duration) bool {
+	const maxExcusedTime = 3 * time.Second
+	return took < h.answerTime && h.excusedTime < maxExcusedTime
+}
+
 // noteFailedDial pauses the server.
 func (s *server) noteFailedDial(cause error, took time.Duration) {
 	if s.lastDial == connected {
-		s.reportFault(fmt.Errorf("is paused: %w", cause))
+		s.reportPause(cause)
 	}
 	s.lastDial = failedAtOnce
 	if took >= time.Second {
@@ -118,13 +130,11 @@ func (s *server) noteFailedDial(cause error, took time.Duration) {
 	s.silence = silence{}     // the process that was silent is gone
 }
 
-// takeBack undoes what beginVisit has held against the server, except where a later request has replaced that.
+// takeBack undoes beginVisit for a request that the server has had no chance to answer.
 func (v visit) takeBack() {
 	v.debt--
-	if v.wait.began.Equal(v.began) {
+	if v.wait.began.Equal(v.began) { // or else a later request has restarted it
 		v.wait = v.waitBefore
 	}
-	if v.silence.span.latest.Equal(v.began) {
-		v.silence.span.shrinkTo(v.latestBefore)
-	}
+	v.silence.span.takeBack(extension{from: v.spanEndBefore, to: v.began})
 }
