@@ -214,7 +214,7 @@ func (b *backend) compile() error {
 			return fmt.Errorf("server %d has a port that cannot exist: write one from 1 to 65535", i)
 		case isAddress(server):
 			b.proxies[server] = rewritehttp.NewProxy(targetOf(server))
-			b.proxies[server].Transport = transport
+			b.proxies[server].Transport = checkSharer{}
 		case b.Servers != nil:
 			return fmt.Errorf("server %d is no address: %s", i, writeAnAddress)
 		}

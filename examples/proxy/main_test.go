@@ -300,7 +300,7 @@ func TestABackendWithoutAnAddressCountsAsDown(t *testing.T) {
 }
 
 // No backend answers before all have been asked, so checks in turn would find only the last one healthy.
-func TestAllRoutesCheckAllTheirBackendsAtOnce(t *testing.T) {
+func TestAllBackendsAreAskedOnceAndAtOnce(t *testing.T) {
 	const count = 5
 	paths := []string{"/a", "/b"}
 	var asked atomic.Int32
@@ -308,7 +308,8 @@ func TestAllRoutesCheckAllTheirBackendsAtOnce(t *testing.T) {
 	var backends []backend
 	for range count {
 		server := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
-			if int(asked.Add(1)) == count*len(paths) {
+			assert.True(t, r.Close, "a check must not occupy a connection")
+			if asked.Add(1) == count {
 				close(everyoneAsked)
 			}
 			select {
@@ -331,7 +332,7 @@ func TestAllRoutesCheckAllTheirBackendsAtOnce(t *testing.T) {
 
 	setPools(both, nil)
 	checkHealth(both)
-	assert.EqualValues(t, count*len(paths), asked.Load())
+	assert.EqualValues(t, count, asked.Load())
 	for _, s := range both.All() {
 		for _, server := range s.pool.Servers() {
 			assert.NoError(t, server.Err)

@@ -85,7 +85,7 @@ func TestEachChangeOfHealthIsLoggedOnceForEachRoute(t *testing.T) {
 	both := fmt.Sprintf(`
 - {path: /a, backends: [{name: %q, weight: 1}, {name: "ann:secret@h:1", weight: 1}]}
 - {path: /b, backends: [{name: %[1]q, weight: 1}, {name: "ann:secret", weight: 1}, {name: "h:1:ann:secret", weight: 1}]}`, shared)
-	failed, recovered := shared+" has failed its health check", shared+" is back"
+	failed, recovered := "has failed its health check", "is back"
 	var logged strings.Builder
 	defer log.SetOutput(log.Writer())
 	log.SetOutput(&logged)
