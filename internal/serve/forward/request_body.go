@@ -185,7 +185,7 @@ func (b *requestBody) end() {
 		if u.length < 0 && b.x.response.isEarly && u.is(flowing) {
 			u.Close()
 		}
-		u.leave(b.x.holds(func() bool { return b.hasRead }))
+		u.endExchange(b.x.holds(func() bool { return b.hasRead }))
 	}
 }
 

@@ -1,6 +1,9 @@
 package forward
 
 // What an upload is, and how far it has come. upload_read.go has its reads, and upload_end.go its end.
+//
+// The upload sees an "attempt" as the reads of some transport up to a call of Close. If that transport is ours, an attempt
+// is an exchange, which tells the upload more.
 
 import (
 	"context"
@@ -12,7 +15,8 @@ import (
 	"time"
 )
 
-// A stage says how far an upload has come. It only rises, and may skip some.
+// A stage says how far an upload has come. It only rises, and may skip some. The stage complete is the highest because
+// nothing may undo it, and most uploads get there directly from flowing.
 type stage int8
 
 const (
@@ -38,16 +42,16 @@ type upload struct {
 	hasForm bool                     // a handler has parsed fields from the body, which therefore cannot be empty
 	latest  atomic.Pointer[exchange] // the last one that has sent it, or nil
 
-	monitor       // guards the fields below it
-	stage         stage
-	followsClose  bool  // Close has been called since the last read began, so the next read is the first of an attempt
-	isReading     bool  // a read of source is pending, and a middleware's reader allows no second one beside it
-	wasSent       bool  // an exchange that is over has begun to read it; see upload_rest.go
-	total         int64 // the bytes that have been read from source
-	size          int64 // the total when it became complete, or 0
-	failure       error // of the transport's read, if the backend is not to blame for it
-	discardErr    error // of the last read by which the rest was discarded
-	hasOpenAnswer bool  // an early answer is being passed on, which will end the upload when it is closed
+	monitor           // guards the fields below it
+	stage             stage
+	isClosedSinceRead bool  // Close has been called since the last read began, so the next read is the first of an attempt
+	isReading         bool  // a read of source is pending, and a middleware's reader allows no second one beside it
+	wasSent           bool  // an exchange that is over has begun to read it; see upload_rest.go
+	total             int64 // the bytes that have been read from source
+	size              int64 // the total when it became complete, or 0
+	failure           error // of the transport's read, if the backend is not to blame for it
+	discardErr        error // of the last read by which the rest was discarded
+	hasOpenAnswer     bool  // an early answer is being passed on, which will end the upload when it is closed
 }
 
 type uploadKey struct{}
@@ -137,15 +141,15 @@ func (u *upload) claim() (wasGivenBack bool) {
 }
 
 // isGivenBack reports whether a transport has called Close without reading. The caller has the lock.
-func (u *upload) isGivenBack() bool { return u.stage == unread && u.followsClose }
+func (u *upload) isGivenBack() bool { return u.stage == unread && u.isClosedSinceRead }
 
-// leave is called by an exchange whose transport is sure to make no more reads. If that has given the upload back, the Close
+// endExchange is called by an exchange whose transport is sure to make no more reads. If that has given the upload back, the Close
 // is forgotten. Otherwise Read would take the first read of the next attempt for a late one, and close an HTTP/2 client's body.
-func (u *upload) leave(hasRead bool) {
+func (u *upload) endExchange(hasRead bool) {
 	u.update(func() {
 		u.wasSent = u.wasSent || hasRead
 		if u.isGivenBack() {
-			u.followsClose = false
+			u.isClosedSinceRead = false
 		}
 	})
 }

@@ -35,7 +35,7 @@ func (u *upload) Close() error {
 	}
 	var endsNow bool
 	u.update(func() {
-		u.followsClose = true
+		u.isClosedSinceRead = true
 		endsNow = u.stage != unread && !u.hasOpenAnswer
 	})
 	if endsNow {
@@ -55,8 +55,8 @@ func Abandon(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// giveUp raises the stage to stopped or closed, unless the upload is unread. It returns the stage that it has found.
-func (u *upload) giveUp(next stage) (was stage) {
+// raiseIfClaimed raises the stage to stopped or closed, unless the upload is unread. It returns the stage that it has found.
+func (u *upload) raiseIfClaimed(next stage) (was stage) {
 	u.update(func() {
 		was = u.stage
 		if was != unread {
@@ -69,7 +69,7 @@ func (u *upload) giveUp(next stage) (was stage) {
 // discard stops the upload, and reads up to maxBytes of its rest, as long as the client pauses for less than patience.
 // It reports whether the client has sent all of it.
 func (u *upload) discard(maxBytes int64, patience time.Duration) (isWhole bool) {
-	u.giveUp(stopped)
+	u.raiseIfClaimed(stopped)
 	if !u.is(stopped) || !u.isHTTP1() {
 		return u.is(complete)
 	}
@@ -120,7 +120,7 @@ func (u *upload) timeToDiscard() time.Duration {
 
 // closeBody stops the upload, and closes its source. It may be called more than once.
 func (u *upload) closeBody() {
-	was := u.giveUp(closed)
+	was := u.raiseIfClaimed(closed)
 	if was == unread || was == closed {
 		return
 	}

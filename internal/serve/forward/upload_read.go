@@ -44,8 +44,8 @@ func (u *upload) beginRead() (beginsAttempt bool, err error) {
 	if u.isReading || u.stage == stopped || u.stage == closed {
 		return false, errStopped
 	}
-	beginsAttempt = u.followsClose
-	u.followsClose = false // now, so that a Close during this read counts for the next one
+	beginsAttempt = u.isClosedSinceRead
+	u.isClosedSinceRead = false // now, so that a Close during this read counts for the next one
 	u.isReading = true
 	return beginsAttempt, nil
 }
@@ -84,7 +84,7 @@ func (u *upload) errorForTransport(err error) error {
 		// The transport reads once more after the last byte. If the response has begun by then, the server has
 		// closed the body, and that failure would cut the response off. See https://go.dev/issue/40747.
 		return io.EOF
-	case u.stage == closed, u.hasSubstitute(): // so the client has not caused the failure
+	case u.stage == closed, u.hasSubstitute(): // we have closed it, or it is the caller's, so the client is not to blame
 		return err
 	}
 	u.failure = clientsFault(u.in.Context(), err)

@@ -13,7 +13,8 @@ import (
 	"sync"
 )
 
-// spent has as its keys the bodies that an upload has read and closed, until their requests end.
+// spent has as its keys the bodies that an upload has read and closed, until their requests end. It is
+// global because the two proxies share nothing but the body.
 var spent sync.Map
 
 // noteSpent lists the body of u if a second proxy could take it for an empty one.

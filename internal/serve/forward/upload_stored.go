@@ -1,5 +1,7 @@
 package forward
 
+// A body that needs no upload, because the program holds all of it.
+
 import (
 	"io"
 	"sync/atomic"
@@ -9,8 +11,8 @@ import (
 // backend, so the transport must not close it.
 type storedBody struct {
 	io.ReadSeeker
-	hasForm  bool // as for an upload
-	hasBytes atomic.Bool
+	hasForm  bool        // as for an upload
+	hasBytes atomic.Bool // a read has returned some, whether or not the body has been rewound since
 }
 
 func (b *storedBody) Read(p []byte) (int, error) {
