@@ -120,6 +120,10 @@ type keptBody struct {
 	isBroken            atomic.Bool // a read has failed before Close, as when the client is too slow
 }
 
+var _ forward.Wrapper = (*keptBody)(nil)
+
+func (b *keptBody) CallersBody() io.ReadCloser { return b.body }
+
 func (b *keptBody) Read(p []byte) (int, error) {
 	b.isClaimed.Store(true)
 	n, err := b.body.Read(p)

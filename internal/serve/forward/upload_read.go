@@ -2,7 +2,8 @@ package forward
 
 // The transport's reads of an upload. Their one duty is that no attempt takes a part of the body for the whole:
 //
-//   - An unread upload can go to any number of attempts, until one of them reads it.
+//   - An unread upload can go to further attempts, until one of them reads it. For an HTTP/2 client, that holds only if
+//     endExchange has run after each Close, as Read explains.
 //   - If that attempt ends early, the upload is stopped or closed, and refuses all further reads.
 //   - A complete upload passes reads on, because a middleware may have stored the body and rewound it. If it has not,
 //     the first read of the next attempt is empty, and becomes an error.
@@ -55,6 +56,7 @@ func (u *upload) endRead(n int, err error, beginsAttempt bool) error {
 	u.update(func() {
 		u.isReading = false
 		u.total += int64(n)
+		// An earlier attempt has got bytes, and the first read of this one gets none, so nobody has rewound the body.
 		isUsedUp := beginsAttempt && n == 0 && u.total > 0
 		if isUsedUp {
 			err = errSpent
@@ -73,7 +75,7 @@ func (u *upload) endRead(n int, err error, beginsAttempt bool) error {
 func (u *upload) errorForTransport(err error) error {
 	isEmpty := err == io.EOF && u.total == 0
 	switch {
-	case isEmpty && isSpent(u.source):
+	case isEmpty && u.isSpent():
 		return errSpent
 	case isEmpty && u.hasForm:
 		u.failure = ErrFormWasRead

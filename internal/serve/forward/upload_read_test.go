@@ -22,6 +22,7 @@ import (
 	"github.com/readdress/readdress/internal/serve/forward"
 	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/split/splithttp"
 )
 
 // countBytes answers with the length of an upload that looks whole.
@@ -132,6 +133,21 @@ func TestAFallbackThatFindsTheUploadUsedUpDoesNotBlameTheClient(t *testing.T) {
 			assert.Equal(t, "502 Bad Gateway", outcome(first, httptest.NewRequest("POST", "/", dripping(t, 30, 0))))
 		})
 	}
+}
+
+func TestAFallbackFromAPoolDoesNotSendAUsedUpBodyAsAnEmptyOne(t *testing.T) {
+	simulate(t, "", func(t *testing.T) {
+		first, _ := proxyTo(hangingUpAfter(t, 1<<30), 1)
+		second, _ := proxyTo(serveFunc(t, countBytes), 1)
+		pool := splithttp.Handler(nil, nil, []*httputil.ReverseProxy{first})
+		front, nextRecord := observe(t, new(http.Server), http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			r.Body = http.MaxBytesReader(w, r.Body, 1<<30)
+			first.ErrorHandler = func(w http.ResponseWriter, _ *http.Request, _ error) { second.ServeHTTP(w, r) }
+			pool.ServeHTTP(w, r)
+		}))
+		go front.post(1, dripping(t, 2, 0), -1)
+		assert.Equal(t, http.StatusBadGateway, nextRecord().Status)
+	})
 }
 
 func TestARetryWithAStoredCopyKeepsTheClientsConnection(t *testing.T) {

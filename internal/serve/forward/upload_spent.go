@@ -17,20 +17,37 @@ import (
 // global because the two proxies share nothing but the body.
 var spent sync.Map
 
-// noteSpent lists the body of u if a second proxy could take it for an empty one.
+// A Wrapper is a body that a pool has put around the caller's. Each pool makes its own, so spent has what is inside.
+type Wrapper interface{ CallersBody() io.ReadCloser }
+
+// spentKey returns the key of the body of u in spent, or nil if that body cannot be a key.
+func (u *upload) spentKey() io.ReadCloser {
+	body := u.source
+	if wrapper, isWrapped := body.(Wrapper); isWrapped {
+		body = wrapper.CallersBody()
+	}
+	if !isComparable(body) {
+		return nil
+	}
+	return body
+}
+
+// noteSpent lists the body of u if a second proxy could take it for an empty one. With a declared length, the transport
+// would notice the lack. Only a server's request is sure to end, and so to free the entry.
 func (u *upload) noteSpent() {
 	ctx := u.in.Context()
-	mayLookEmpty := u.length < 0 && u.hasBytes()                                // with a declared length, the transport notices the lack
-	isSureToEnd := ctx.Value(http.ServerContextKey) != nil && ctx.Done() != nil // or else the entry would never be freed
-	if mayLookEmpty && isSureToEnd && isComparable(u.source) {
-		spent.Store(u.source, true)
-		context.AfterFunc(ctx, func() { spent.Delete(u.source) })
+	mayLookEmpty := u.length < 0 && u.hasBytes()
+	isSureToEnd := ctx.Value(http.ServerContextKey) != nil && ctx.Done() != nil
+	if !mayLookEmpty || !isSureToEnd {
+		return
+	}
+	if key := u.spentKey(); key != nil {
+		spent.Store(key, true)
+		context.AfterFunc(ctx, func() { spent.Delete(key) })
 	}
 }
 
-func isSpent(body io.ReadCloser) (isListed bool) {
-	if isComparable(body) {
-		_, isListed = spent.Load(body)
-	}
+func (u *upload) isSpent() bool {
+	_, isListed := spent.Load(u.spentKey())
 	return isListed
 }
