@@ -8,6 +8,9 @@
 // One rule decides who gets a request: a server that is down gets none while there is a better one, whereas one that is only
 // behind misses its turns and keeps its sessions. The sections below define these words.
 //
+// In short, a server is behind if it owes more answers than its peers, failing after three 5xx in a row, silent if its
+// requests get no response, and paused after a failed dial. Of these four, only the last two make it down.
+//
 // # Which server gets a request
 //
 // The picker gives a request its version, by its user if it has one. Each server then has a standing for that request,
@@ -32,7 +35,8 @@
 //
 // # Servers that are behind
 //
-//   - An answer is any response, except a 5xx that is the third or later in a row. Those make a server failing.
+//   - A server is failing from its third 5xx in a row until it sends another status. An answer is any response that does
+//     not leave it failing.
 //   - Its debt is the number of requests that it has got since its last answer. A request adds nothing if the proxy
 //     rejects it, or if its client leaves within a second and sooner than recent answers took, as that of a search box does.
 //     Answers are no longer recent once such clients have waited for three seconds in all without a new one.
@@ -92,8 +96,8 @@
 // The share of an Invalid version gets 500, and so does every request if all weights are 0. A request gets 502 if no
 // version has a server that may get it. Otherwise the ErrorHandler of the last server that was tried answers.
 //
-// A server's ErrorLog gets a line for these faults, which [Status].Err then repeats, and one when it is back. Of "is failing" and
-// "is silent", it gets only the first.
+// A server's ErrorLog gets a line for these faults, which [Status].Err then repeats, and one when it is back. The faults
+// "is failing" and "is silent" share one line, so only the one that comes first is logged.
 //
 //   - "is paused" and "has failed its health check" come at once.
 //   - "is failing" comes with a 5xx after a second without an answer.

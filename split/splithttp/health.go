@@ -16,7 +16,7 @@ type health struct {
 	debt         int           // the requests that it has got since its last answer
 	owesSince    time.Time     // when the first of those began
 	errorsInARow int           // how many of its latest responses were a 5xx
-	responses    uint64        // all that it has ever sent
+	responses    uint64        // all that it has ever sent, and the checks that it has passed after a failure
 	answerTime   time.Duration // about as long as the slowest of its recent answers took, up to a second
 	excusedTime  time.Duration // the sum of the waits of the clients that have left without a debt, since its last answer
 	wait         wait
@@ -65,7 +65,7 @@ func (w *wait) double() { w.length = min(2*max(w.length, shortestWait), longestW
 type dialResult int8
 
 const (
-	connected    dialResult = iota // or there has been no try
+	connected    dialResult = iota // also if a connection was reused, or if there has been no try
 	failedAtOnce                   // within a second, as when nothing listens on the port
 	failedSlowly                   // as when the host is switched off
 )

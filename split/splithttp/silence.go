@@ -30,8 +30,10 @@ const (
 type span struct {
 	first, latest time.Time
 
-	// A request that is taken back while a later one is in progress leaves a gap. If the later one is taken back too, the
-	// span has to shrink past both, as when a search box sends each letter before it gives up the one before.
+	// The gap is the latest extension that was taken back while a later one still stood, as when a search box sends each letter
+	// before it gives up the one before. Say that requests begin at 1, 2 and 3. Taking back 2 leaves latest at 3, and makes
+	// 1 to 2 the gap. Taking back 3 then moves latest to 1, and not to 2. Only one gap is kept, and first never moves
+	// forward, so a span can be too long but never too short.
 	gap extension
 }
 
@@ -47,7 +49,7 @@ func (s *span) extendTo(now time.Time) {
 
 // takeBack undoes an extension, or remembers it as the gap if a later request has extended the span again.
 func (s *span) takeBack(e extension) {
-	if e.from.Equal(s.gap.to) {
+	if e.from.Equal(s.gap.to) { // e begins where the gap ends, so both are undone together
 		e.from = s.gap.from
 	}
 	if !e.to.Equal(s.latest) {

@@ -7,8 +7,9 @@ import (
 	"time"
 )
 
-// A visit is one request at one server. Its own fields never change. Its methods change the server's health, which all
-// visits share.
+// A visit is one request at one server. Its own fields never change, but v.debt, v.wait and the like belong to the server's
+// health, through two embedded pointers. So its methods change shared state despite their value receivers. They have to
+// run inside Pool.locked, which also writes the log lines that they queue.
 type visit struct {
 	*server
 	began time.Time
@@ -130,7 +131,8 @@ func (s *server) noteFailedDial(cause error, took time.Duration) {
 	s.silence = silence{}     // the process that was silent is gone
 }
 
-// takeBack undoes beginVisit for a request that the server has had no chance to answer.
+// takeBack undoes beginVisit for a request that the server has had no chance to answer. Call it only if hasServedOthers
+// is false. Otherwise an answer may have cleared the debt, which would become negative.
 func (v visit) takeBack() {
 	v.debt--
 	if v.wait.began.Equal(v.began) { // or else a later request has restarted it

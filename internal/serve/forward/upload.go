@@ -72,12 +72,13 @@ func WrapUpload(pr *httputil.ProxyRequest) {
 		loan:    loanFor(out),
 		began:   time.Now(),
 	}
-	stored, isStored := out.Body.(io.ReadSeeker)
+	stored, isSeekable := out.Body.(io.ReadSeeker)
 	switch {
-	case !isStored || !u.isHTTP1():
+	case !isSeekable || !u.isHTTP1():
 		*out = *out.WithContext(context.WithValue(out.Context(), uploadKey{}, u))
 		out.Body = u
-	case !u.hasSubstitute():
+	case u.hasSubstitute(): // the caller's own seekable body stays as it is
+	default: // a middleware has stored the client's body
 		out.Body = &storedBody{ReadSeeker: stored, hasForm: u.hasForm}
 	}
 }
@@ -143,8 +144,9 @@ func (u *upload) claim() (wasGivenBack bool) {
 // isGivenBack reports whether a transport has called Close without reading. The caller has the lock.
 func (u *upload) isGivenBack() bool { return u.stage == unread && u.isClosedSinceRead }
 
-// endExchange is called by an exchange whose transport is sure to make no more reads. If that has given the upload back, the Close
-// is forgotten. Otherwise Read would take the first read of the next attempt for a late one, and close an HTTP/2 client's body.
+// endExchange is called when the transport of an exchange will read no more. It forgets a Close that has come before any read.
+// Read takes a first read after such a Close for a late one of the same attempt, and then closes an HTTP/2 client's body,
+// which must not happen to the next attempt.
 func (u *upload) endExchange(hasRead bool) {
 	u.update(func() {
 		u.wasSent = u.wasSent || hasRead

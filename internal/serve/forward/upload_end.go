@@ -118,7 +118,8 @@ func (u *upload) timeToDiscard() time.Duration {
 	return limit
 }
 
-// closeBody stops the upload, and closes its source. It may be called more than once.
+// closeBody stops a claimed upload. It closes the source in HTTP/1, but the client's body in HTTP/2, where a substitute is left
+// to Close. A second call does nothing, unless the upload is complete: that stage stays, so the body is closed again.
 func (u *upload) closeBody() {
 	was := u.raiseIfClaimed(closed)
 	if was == unread || was == closed {
@@ -149,8 +150,10 @@ func (u *upload) closeHTTP1() {
 // closeHTTP2 frees the window of the client's connection. It also ends a pending read, unless a middleware hides Close.
 func (u *upload) closeHTTP2() {
 	u.in.Body.Close()
-	u.update(func() { u.await(func() bool { return !u.isReading }, maxSilence) })
-	if u.hasPendingRead() {
+	u.Lock()
+	hasReadEnded := u.await(func() bool { return !u.isReading }, maxSilence)
+	u.Unlock()
+	if !hasReadEnded {
 		u.loan.cutReads()
 	}
 }
