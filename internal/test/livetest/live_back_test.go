@@ -200,7 +200,9 @@ var apacheBackKinds = []kind{
 	about("https", "Location", func(value, theirs, ours string) bool {
 		return theirs == value && strings.HasPrefix(value, "https://UP") && strings.HasPrefix(ours, "https://"+client+"/app/")
 	}),
-	about("dot-segment that leads out", "Location", leadsOut),
+	about("dot-segment that leads out", "Location", func(value, _, ours string) bool {
+		return ours == "" && strings.Contains(value, "//UP/") && strings.Contains(unescape(value), "..")
+	}),
 	about("bound to the host", "Set-Cookie", hostCookie),
 	about("path of a cookie", "Set-Cookie", func(value, theirs, ours string) bool {
 		return cookieApp.ReplaceAllString(theirs, "$1/") == cookieApp.ReplaceAllString(ours, "$1/")
