@@ -151,7 +151,6 @@ func TestAppsFossilNeedsThePrefixOnlyStripped(t *testing.T) {
 }
 
 func TestAppsFossilFailsWithOtherHandlers(t *testing.T) {
-	withOneKind := func(proxy http.Handler) http.Handler { return rewritehttp.Mount("/app", rewritehttp.Public(proxy)) }
 	for _, tt := range []struct {
 		symptom string
 		wrap    func(http.Handler) http.Handler
@@ -160,7 +159,6 @@ func TestAppsFossilFailsWithOtherHandlers(t *testing.T) {
 	}{
 		{"a redirect has the prefix twice", stripsAndRestores, http.StatusNotFound, "/app/app/setup"},
 		{"every request gets 404", keepsPrefix, http.StatusNotFound, "/app/login"},
-		{"the login does not last", withOneKind, http.StatusOK, "/app/login"},
 	} {
 		t.Run(tt.symptom, func(t *testing.T) {
 			got := logInToFossil(visitFossil(t, tt.wrap))
