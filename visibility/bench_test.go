@@ -277,3 +277,20 @@ func TestIndexAgainstScan(t *testing.T) {
 		}
 	}
 }
+
+// BenchmarkDiff compares an index with the result of removing one entry from it.
+func BenchmarkDiff(b *testing.B) {
+	for _, size := range worlds {
+		w := newWorld(size.namespaces, size.entries, size.hot)
+		before := w.index(b)
+		after, err := before.With(visibility.Changes{Remove: []visibility.Ref{w.entries[0].Ref}})
+		if err != nil {
+			b.Fatal(err)
+		}
+		b.Run(size.name, func(b *testing.B) {
+			for b.Loop() {
+				visibility.Diff(before, after)
+			}
+		})
+	}
+}

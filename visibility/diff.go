@@ -48,21 +48,30 @@ func (c *Change) Affects(client string) bool {
 // Diff reports how lookups change for clients in known namespaces when after replaces before. Use it to preview
 // a new configuration or a new set of entries. Either index may be nil, and they may be for different data
 // planes. Changes are sorted by name, hosts first. The cost is linear in the result, and in the hosts and
-// addresses times the namespaces that own them or appear in exportTo.
+// addresses times the namespaces that own them or appear in exportTo. If one index comes from the other by
+// [Index.With], a host or single address that the changes have not touched costs only one lookup.
 func Diff(before, after *Index) []Change {
 	indexes := [2]*Index{before, after}
-	hosts := make(map[string]bool)
-	addresses := make(map[netip.Prefix]bool)
 	for i, x := range indexes {
 		if x == nil || x.entries == nil {
 			indexes[i], _ = NewIndex(nil, nil, nil, nil)
-			continue
 		}
+	}
+	// A slot that With has shared between the indexes gives each client the same entry in both, so no change has
+	// its name. That does not hold for a prefix, which can lose a client to a wider one; see diffAddress.
+	hosts := make(map[string]bool)
+	addresses := make(map[netip.Prefix]bool)
+	for i, x := range indexes {
+		other := indexes[1-i]
 		for s := range x.hosts.all {
-			hosts[s.name] = true
+			if other.host(s.name) != s {
+				hosts[s.name] = true
+			}
 		}
 		for s := range x.addresses.all {
-			addresses[s.prefix] = true
+			if !s.prefix.IsSingleIP() || other.address(s.prefix) != s {
+				addresses[s.prefix] = true
+			}
 		}
 	}
 	var list []Change

@@ -212,3 +212,20 @@ func TestDiffWork(t *testing.T) {
 		}
 	})
 }
+
+func TestDiffAllocatesNothingForTheHostsThatWithHasShared(t *testing.T) {
+	allocations := func(n int) float64 {
+		entries := make([]visibility.Entry, n)
+		for i := range entries {
+			entries[i] = serviceEntry(nsName(i), "x", int64(i))
+			entries[i].Hosts = []string{fmt.Sprintf("h%d.com", i)}
+			entries[i].Addresses = []netip.Prefix{netip.PrefixFrom(netip.AddrFrom4([4]byte{10, 0, byte(i >> 8), byte(i)}), 32)}
+		}
+		before := mustIndex(t, visibility.Off(), nil, nil, entries...)
+		after, err := before.With(visibility.Changes{Remove: []visibility.Ref{entries[0].Ref}})
+		require.NoError(t, err)
+		require.Len(t, visibility.Diff(before, after), 2)
+		return testing.AllocsPerRun(5, func() { visibility.Diff(before, after) })
+	}
+	assert.Equal(t, allocations(10), allocations(1000))
+}
