@@ -5,6 +5,8 @@ package rewrite
 import (
 	"slices"
 	"strconv"
+
+	"github.com/readdress/readdress/internal/faults/quoted"
 )
 
 // An Op is the kind of an Action. The zero Action has Op 0.
@@ -109,7 +111,7 @@ func (a Action) String() string {
 		if opInfo[a.op].numeric {
 			b = append(b, arg...)
 		} else {
-			b = strconv.AppendQuote(b, arg)
+			b = quoted.Append(b, arg)
 		}
 	}
 	return string(append(b, ')'))

@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/readdress/readdress/internal/faults/quoted"
@@ -104,12 +103,12 @@ func (w Conditions) Key() string {
 func (c *conditions) key() string {
 	b := make([]byte, 0, 128)
 	for _, method := range c.methods {
-		b = strconv.AppendQuote(b, method)
+		b = quoted.Append(b, method)
 	}
 	for i, list := range [][]condition{c.headers, c.cookies, c.query} {
 		for _, one := range list {
-			b = append(strconv.AppendQuote(b, one.Name), byte(i), byte(one.Test))
-			b = strconv.AppendQuote(b, one.Value)
+			b = append(quoted.Append(b, one.Name), byte(i), byte(one.Test))
+			b = quoted.Append(b, one.Value)
 		}
 	}
 	return c.scheme + string(b)

@@ -232,6 +232,17 @@ func TestNewTableWork(t *testing.T) {
 			}
 		})
 	}
+	c.Linear("methods of one route", small, func(n int) func() {
+		var when route.Conditions
+		for i := range n {
+			when.Methods = append(when.Methods, fmt.Sprint("METHOD-", i))
+		}
+		return func() {
+			if _, err := route.NewTable([]route.Route[int]{{When: when}}, nil); err != nil {
+				t.Error(err)
+			}
+		}
+	})
 }
 
 // A large table has few pointers, so it does not slow the garbage collector.

@@ -4,6 +4,7 @@ package quoted
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"unicode/utf8"
 )
@@ -14,6 +15,12 @@ func Text(s string, most int) string {
 		return strconv.Quote(s)
 	}
 	return strconv.Quote(Beginning(s, most)) + "..."
+}
+
+// Append is strconv.AppendQuote for a loop. That function enlarges a full buffer by only the length of s, so
+// appending many texts takes quadratic time.
+func Append(b []byte, s string) []byte {
+	return strconv.AppendQuote(slices.Grow(b, len(s)), s)
 }
 
 // FirstCharacter quotes the character with which s begins. One beyond ASCII also gets its code point, as
