@@ -26,8 +26,8 @@ import (
 //   - Those that match at most 16 fixed paths, such as (?i)^/old/?$. Such a rule does count if it also
 //     matches a host or a query, or if it writes a query and is not wrapped in Last.
 //
-// Eight or more actions in a row that trim or replace a prefix, without Last, form an indexed table, which can have
-// any length. In a hook that would otherwise exceed the limits below, fewer do too. A request is refused with
+// Eight or more actions in a row that trim or replace a prefix form an indexed table, which can have any length,
+// and in which some may have Last. In a hook that would otherwise exceed the limits below, fewer do too. A request is refused with
 // [ErrTooLong] if the paths that the rules of tables match add up to 64 MiB, as when 32 rules match one after the other
 // on a path of 2 MiB, or 8,000 on one of 8 KB. An [Inverse] does not map a URL that would be refused.
 //

@@ -64,13 +64,20 @@ func (m *machine) run(in *inst, u *URL, searched *listSearch) error {
 	}
 	m.final = in
 	if m.wantsRule() {
-		m.s.endedBy = max(m.s.endedBy, endedBy) // a list may have set it
+		m.s.endedBy = max(m.s.endedBy, endedBy) // a list or a table may have set it
 	}
 	return nil
 }
 
 // wantsRule reports whether ApplyIndex is waiting for the Last rule that matches.
 func (m *machine) wantsRule() bool { return m.s != nil && m.s.wantsRule }
+
+// noteLast tells ApplyIndex that s, a step of a list or a table, has ended the hook.
+func (m *machine) noteLast(s *step) {
+	if m.wantsRule() { // in a long list, reading the step is a cache miss
+		m.s.endedBy = s.asLastRule()
+	}
+}
 
 // step executes one instruction.
 func (m *machine) step(in *inst) (outcome int, err error) {
@@ -109,7 +116,7 @@ func (m *machine) step(in *inst) (outcome int, err error) {
 	case codeList:
 		return m.runList(in)
 	case codeTable:
-		return onMatch, m.runTable(in)
+		return m.runTable(in)
 	case codeLowerPath:
 		lowered, changed := lowerPath(m.path(in), m.s)
 		if !changed {

@@ -146,9 +146,7 @@ func (f *fuser) compileStep(p position) (pc int32, next position) {
 		return f.list(f.hook.lists[p.step], p), p
 	}
 	if f.steps[p.step].tabled {
-		t := f.hook.tableOf(p.step)
-		next = position{step: t.end, form: pathForm{"", slashRest, p.form.isRebuilt}, spelled: p.spelled}
-		return f.emitThen(inst{op: codeTable, text: p.form.text, rest: p.form.rest, table: t}, p, next), p
+		return f.table(f.hook.tableOf(p.step), p), p
 	}
 	switch s := &f.steps[p.step]; s.op {
 	case OpSetHost, OpSetHostname, OpSetPort, OpSetScheme:
@@ -183,7 +181,7 @@ func (f *fuser) matched(p position, form pathForm) position {
 	}
 	if s.last {
 		next.step, next.endedBy = len(f.steps), s.asLastRule()
-		next.skipStages = int32(len(f.hook.query) - f.stagesBefore(p.step))
+		next.skipStages = f.stagesAfter(p.step)
 	}
 	return next
 }
@@ -193,6 +191,9 @@ func (f *fuser) stagesBefore(step int) int {
 	stages := f.hook.query
 	return sort.Search(len(stages), func(i int) bool { return stages[i].firstStep > step })
 }
+
+// stagesAfter returns the number of query stages that are cut off if a step ends the hook.
+func (f *fuser) stagesAfter(step int) int32 { return int32(len(f.hook.query) - f.stagesBefore(step)) }
 
 // missed returns the position after the step at p has left the path alone.
 func (p position) missed() position {

@@ -246,7 +246,7 @@ func compileWithinBudget(t *testing.T, rules []rewrite.Rule) *rewrite.Program {
 
 func tooComplexLists() map[string][]rewrite.Action {
 	return map[string][]rewrite.Action{
-		"every trim reaches behind every addition": tangled(),
+		"every strip reaches behind every addition": tangled(),
 		"long constants": numbered(200, func(i string) rewrite.Action {
 			return rewrite.AddPathPrefix("/" + strings.Repeat(i, 20_000))
 		}),
@@ -288,10 +288,10 @@ func TestTooComplexAtTwoHooks(t *testing.T) {
 	}
 }
 
-// tangled returns trims that each reach behind all of the additions before it.
+// tangled returns strips that each reach behind all of the additions before it.
 func tangled() (list []rewrite.Action) {
 	for range 200 {
-		list = append(list, rewrite.AddPathPrefix("/a"), rewrite.Last(rewrite.TrimPathPrefix(strings.Repeat("/a", 200)+"/b")), rewrite.StripPathSegments(1), rewrite.AddPathPrefix("/"+strings.Repeat("a", 2000)))
+		list = append(list, rewrite.Last(rewrite.StripPathSegments(300)), rewrite.AddPathPrefix("/"+strings.Repeat("a", 2000)))
 	}
 	return list
 }

@@ -230,6 +230,10 @@ func (in *inst) String() string {
 		return b.String()
 	case codeTable:
 		arg("of %d on %q", in.table.end-in.table.first, in.text)
+		if in.table.hasLast {
+			arg("no:%d last:%d", in.next[onMiss], in.next[onMatch])
+			return b.String()
+		}
 	case codeHostSuffix:
 		arg("%q %q", in.text, in.newSuffix)
 	case codeHostFromPath:

@@ -39,9 +39,7 @@ func (m *machine) runFound(in *inst, q *listSearch) (outcome int, err error) {
 	if e.rank == sieve.None || q.err != nil {
 		return onMiss, q.err
 	}
-	if m.wantsRule() { // in a long list, reading the step is a cache miss
-		m.s.endedBy = m.hook.steps[e.step].asLastRule()
-	}
+	m.noteLast(&m.hook.steps[e.step])
 	switch {
 	case e.outcome == onListedPrefix:
 		// Replace the first n bytes of the path, which can lie in both pieces. m.put becomes the new constant,

@@ -1,10 +1,11 @@
 package rewrite
 
-// Tables: consecutive prefix actions without Last, which the machine applies one by one.
+// Tables: consecutive prefix actions that are in no list, which the machine applies one by one.
 //
 // Fusion compiles each new prefix with all later rules, and compares a request with one prefix after the other. For a
 // long table of moved folders, the first takes too much memory and the second too much time. So such a table is one
-// instruction, with an index that leads from a path to the next rule that may match it.
+// instruction, with an index that leads from a path to the next rule that may match it. If a Last rule matches, the
+// table ends there, and so does the hook.
 
 import (
 	"maps"
@@ -25,6 +26,7 @@ const maxTableWork = 64 << 20
 type prefixTable struct {
 	first, end int
 	folds      bool // some prefix ignores case, so all keys are in lower case
+	hasLast    bool // some step ends the hook
 	keys       []tableKey
 	reach      int // how many bytes of a path decide on a match, even if all of them are escapes
 }
@@ -45,9 +47,12 @@ func (r prefixRank) arg() int         { return int(uint32(r)) }
 
 // findTables returns a table for each series of at least shortest prefix actions, and marks their steps.
 func findTables(steps []step, shortest int) (tables []*prefixTable) {
+	for i := range steps {
+		steps[i].tabled = false // an earlier attempt may have chosen other lists
+	}
 	for first, end := 0, 0; first < len(steps); first = end + 1 {
-		for end = first; end < len(steps) && steps[end].isPrefixAction() && !steps[end].last; end++ {
-			steps[end].tabled = false
+		for end = first; end < len(steps) && steps[end].isPrefixAction() && !steps[end].listed; {
+			end++
 		}
 		if end-first >= shortest {
 			tables = append(tables, newTable(steps, first, end))
@@ -61,6 +66,7 @@ func newTable(steps []step, first, end int) *prefixTable {
 	byText := map[string][]prefixRank{}
 	for i := first; i < end; i++ {
 		steps[i].tabled = true
+		t.hasLast = t.hasLast || steps[i].last
 		for arg, prefix := range steps[i].match {
 			text := t.keyOf(prefix, nil)
 			byText[text], t.reach = append(byText[text], rankOf(i, arg)), max(t.reach, len("%61")*(len(text)+1))
@@ -111,29 +117,54 @@ func (t *prefixTable) next(path string, from prefixRank, s *Scratch) prefixRank 
 	return best
 }
 
+// table emits the one instruction that runs t, and returns its index. It goes on at onMatch, which is the end of the
+// hook, if a Last rule has matched, and otherwise at onMiss.
+func (f *fuser) table(t *prefixTable, p position) int32 {
+	after := position{step: t.end, form: pathForm{"", slashRest, p.form.isRebuilt}, spelled: p.spelled}
+	to := [numOutcomes]position{after, after, after, after}
+	if t.hasLast {
+		to[onMatch].step, to[onMatch].skipStages = len(f.steps), f.stagesAfter(p.step)
+	}
+	return f.branch(inst{op: codeTable, text: p.form.text, rest: p.form.rest, table: t}, p.step, to)
+}
+
 // runTable executes the instruction for a table. The new path becomes the base, and m.moved keeps the splice.
-func (m *machine) runTable(in *inst) error {
+func (m *machine) runTable(in *inst) (outcome int, err error) {
 	t, path := in.table, m.path(in)
 	m.moved = m.moved.then(splice{cut: int32(len(m.base) - len(in.restOf(m.base, m.off))), put: int32(len(in.text))})
 	if in.text != "" { // so the path is a copy already
 		m.tableWork += len(path)
 	}
+	outcome = onMiss
 	for at := t.next(path, 0, m.s); at.step() < t.end && m.tableWork <= maxTableWork; {
 		m.tableWork += len(path)
-		s, from := &m.hook.steps[at.step()], at+1
-		if n, ok := s.cutPrefix(path, at.arg()); ok {
-			text := textBefore(pathForm{text: path[n:]}, s.with())
-			path, from = m.s.concat(text, path[n:]), rankOf(at.step()+1, 0)
-			m.moved = m.moved.then(splice{int32(n), int32(len(text))})
-			if m.hook.spellsDots {
-				m.spelled = m.spelled.Plus(s.spelled())
-			}
+		s := &m.hook.steps[at.step()]
+		n, ok := s.cutPrefix(path, at.arg())
+		if !ok {
+			at = t.next(path, at+1, m.s)
+			continue
 		}
-		at = t.next(path, from, m.s)
+		path = m.replacePrefix(s, path, n)
+		if s.last {
+			outcome = onMatch
+			m.noteLast(s)
+			break
+		}
+		at = t.next(path, rankOf(at.step()+1, 0), m.s)
 	}
 	if m.tableWork > maxTableWork {
-		return ErrTooLong
+		return onMiss, ErrTooLong
 	}
 	m.rebase(path)
-	return nil
+	return outcome, nil
+}
+
+// replacePrefix returns what s, a step of a table, makes of a path whose first n bytes it has matched.
+func (m *machine) replacePrefix(s *step, path string, n int) string {
+	text := textBefore(pathForm{text: path[n:]}, s.with())
+	m.moved = m.moved.then(splice{int32(n), int32(len(text))})
+	if m.hook.spellsDots {
+		m.spelled = m.spelled.Plus(s.spelled())
+	}
+	return m.s.concat(text, path[n:])
 }

@@ -34,12 +34,13 @@ func TestTablesDoWhatFusionDoes(t *testing.T) {
 	r, pieces := testseed.Rand(t, 5, 6), []string{"/", "/a", "/a", "/b", "b", "/A", "/%61", "%2F", ".", "..", ";", "/%C3%A9", "%5C"}
 	for range 2500 {
 		var rules []rewrite.Rule
+		oneIn := []int{2, 4, 12}[r.IntN(3)] // of the rules has Last
 		for want := 1 + r.IntN(9); len(rules) < want; {
 			rule := rewrite.Rule{Action: overlappingPrefixAction(r)}
 			if r.IntN(4) == 0 {
 				rule.Action = rewritetest.Action(r)
 			}
-			if r.IntN(12) == 0 {
+			if r.IntN(oneIn) == 0 {
 				rule.Action = rewrite.Last(rule.Action)
 			}
 			if rewrite.Validate([]rewrite.Rule{rule}, nil) == nil {
@@ -214,4 +215,31 @@ func BenchmarkTable(b *testing.B) {
 			})
 		}
 	}
+}
+
+func TestManyMovedFoldersOfWhichSomeAreLast(t *testing.T) {
+	const folders = 18_000
+	folder := func(i int) string { return fmt.Sprint("/shop/department-", i) }
+	var rules []rewrite.Rule
+	for i := range folders {
+		action := rewrite.ReplacePathPrefix(folder(i), folder(i+1))
+		if i%3 == 2 {
+			action = rewrite.Last(action)
+		}
+		rules = append(rules, rewrite.Rule{Action: action})
+	}
+	p, err := rewrite.Compile(append(rules, rulesOf(rewrite.SetQuery("unmoved", "1"))...), nil)
+	require.NoError(t, err)
+	for i := 0; i < folders; i += 97 {
+		u, last := rewrite.URL{Path: folder(i) + "/a.html"}, i-i%3+2
+		_, index, err := p.ApplyIndex(rewrite.AfterLocation, &u, nil)
+		require.NoError(t, err)
+		assert.Equal(t, folder(last+1)+"/a.html", u.String())
+		assert.Equal(t, last, index)
+	}
+	u := rewrite.URL{Path: "/shop"}
+	_, index, err := p.ApplyIndex(rewrite.AfterLocation, &u, nil)
+	require.NoError(t, err)
+	assert.Equal(t, "/shop?unmoved=1", u.String())
+	assert.Equal(t, -1, index)
 }
