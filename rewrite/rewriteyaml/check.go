@@ -36,6 +36,10 @@ type checker struct {
 	foreign map[reflect.Type][]foreignMethod // caches foreignMethods
 	calls   []call                           // values to decode again if the final decoding fails, to find the line
 
+	// These two are for dividing long mappings (parts.go).
+	hasLongMapping bool
+	keptWhole      map[origin]bool
+
 	// From these flags, Unmarshal decides whether the final decoding refuses unknown keys (Decoder.KnownFields).
 	needsKnownFields bool // a method has decoded nothing in its trial, or has recovered from an unknown key
 	hasFailedTrial   bool // a method has failed in its trial, and may decode more with the caller's defaults
@@ -43,7 +47,12 @@ type checker struct {
 }
 
 func newChecker(file document.Trees) *checker {
-	return &checker{file: file, layouts: make(map[reflect.Type]*layout), foreign: make(map[reflect.Type][]foreignMethod)}
+	return &checker{
+		file:      file,
+		layouts:   make(map[reflect.Type]*layout),
+		foreign:   make(map[reflect.Type][]foreignMethod),
+		keptWhole: make(map[origin]bool),
+	}
 }
 
 // A place is what the checker knows about the surroundings of a value.
@@ -96,6 +105,7 @@ func has(t, method reflect.Type) bool { return reflect.PointerTo(t).Implements(m
 func (c *checker) value(written *yaml.Node, t reflect.Type, at place) *yaml.Node {
 	if t == nodeType { // a yaml.Node receives the node as it is written, even an alias
 		c.untyped(written, stringType)
+		c.keepWhole(written)
 		return written
 	}
 	n, t := resolve(written), withoutPointers(t)
@@ -104,6 +114,7 @@ func (c *checker) value(written *yaml.Node, t reflect.Type, at place) *yaml.Node
 		return n
 	case has(t, nodeMethodType): // the method gets the node, and may do anything with it
 		c.untyped(n, stringType)
+		c.keepWhole(n)
 		c.calls = append(c.calls, call{n, t})
 		return n
 	case t.Kind() == reflect.Interface && t.NumMethod() == 0: // an any

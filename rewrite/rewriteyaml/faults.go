@@ -13,6 +13,8 @@ import (
 	"strings"
 
 	"go.yaml.in/yaml/v3"
+
+	"github.com/readdress/readdress/internal/faults/errlist"
 )
 
 // A fault is one mistake in the file.
@@ -69,12 +71,18 @@ func (c *checker) err() error {
 		return cmp.Or(cmp.Compare(a.line, b.line), cmp.Compare(a.column, b.column), strings.Compare(a.err.Error(), b.err.Error()))
 	}
 	slices.SortFunc(c.faults, compare)
-	var errs []error
+	var errs errorList
 	for _, f := range slices.CompactFunc(c.faults, func(a, b fault) bool { return compare(a, b) == 0 }) {
 		errs = append(errs, f.err)
 	}
-	return withoutEOF(errors.Join(errs...))
+	return withoutEOF(errs)
 }
+
+// An errorList is like the result of errors.Join, but its text has only the first hundred errors.
+type errorList []error
+
+func (l errorList) Error() string   { return errlist.Lines("", l) }
+func (l errorList) Unwrap() []error { return l }
 
 // withoutEOF keeps the error of a method from passing for that of an empty file.
 func withoutEOF(err error) error {
@@ -96,11 +104,14 @@ func (c *checker) locate(err error) error {
 	if err == nil {
 		return nil
 	}
-	if _, hasLines := errors.AsType[*yaml.TypeError](err); hasLines {
+	if typeError, hasLines := errors.AsType[*yaml.TypeError](err); hasLines {
+		if rest := len(typeError.Errors) - errlist.MaxLines; rest > 0 {
+			typeError.Errors = append(typeError.Errors[:errlist.MaxLines], fmt.Sprintf("and %d more", rest))
+		}
 		return withoutEOF(err)
 	}
 	for _, call := range c.calls {
-		again := decode(call.node, reflect.New(call.t).Interface())
+		again := decode(c.inParts(call.node), reflect.New(call.t).Interface())
 		if again != nil && again.Error() == err.Error() {
 			return withoutEOF(faultAt(call.node, "%w", err).err)
 		}

@@ -28,11 +28,10 @@ type identifier func(key *yaml.Node) any
 // byType identifies the keys of a map with keys of type t, in which 1 and 0x1 can be the same, and so can
 // Forward and forward. It calls no method of the caller's, which may need defaults or have other effects.
 func byType(t reflect.Type) identifier {
-	hasMethod := has(t, textMethodType) || has(t, funcMethodType) || has(t, nodeMethodType)
-	hasCallersMethod := hasMethod && !isOurs(t)
+	isCallers := hasCallersMethod(t)
 	return func(key *yaml.Node) any {
 		isText := t.Kind() == reflect.String || t.Kind() == reflect.Interface && key.ShortTag() == "!!str"
-		if hasCallersMethod || isText && key.Style&yaml.TaggedStyle == 0 {
+		if isCallers || isText && key.Style&yaml.TaggedStyle == 0 {
 			return key.Value
 		}
 		decoded := reflect.New(t)
@@ -42,6 +41,11 @@ func byType(t reflect.Type) identifier {
 		}
 		return decoded.Elem().Interface()
 	}
+}
+
+// hasCallersMethod reports whether a method of the caller's reads the values of type t.
+func hasCallersMethod(t reflect.Type) bool {
+	return (has(t, textMethodType) || has(t, funcMethodType) || has(t, nodeMethodType)) && !isOurs(t)
 }
 
 // identity returns what identify makes of a scalar key. Package yaml takes all lists for the same key, and all mappings.
@@ -59,6 +63,7 @@ func (m member) identity(identify identifier) any {
 
 // distinct returns the members of a mapping, except those that it reports as repeated.
 func (c *checker) distinct(n *yaml.Node, identify identifier) []member {
+	c.hasLongMapping = c.hasLongMapping || len(n.Content) > 2*keysPerPart
 	members := make([]member, 0, len(n.Content)/2)
 	lines := make(map[any]int, len(n.Content)/2)
 	for i := 0; i < len(n.Content); i += 2 {
@@ -79,23 +84,9 @@ func (c *checker) distinct(n *yaml.Node, identify identifier) []member {
 
 // members returns the members that apply to a mapping: its own, and then the others that << brings.
 func (c *checker) members(n *yaml.Node, identify identifier) []member {
-	own := c.distinct(n, identify)
-	i := slices.IndexFunc(own, member.isMerge)
-	if i < 0 {
-		return own
-	}
-	sources := []*yaml.Node{own[i].value}
-	if list := resolve(own[i].value); list.Kind == yaml.SequenceNode {
-		sources = list.Content
-	}
-	all := slices.Delete(own, i, i+1)
-	for _, source := range sources {
-		switch mapping := resolve(source); {
-		case mapping.Kind != yaml.MappingNode:
-			c.failf(source, "<< merges only objects: write one, or an alias of one such as *defaults")
-		case c.checkTag(mapping):
-			all = append(all, c.members(mapping, identify)...)
-		}
+	all, hasMerge := c.appendMerged(nil, n, identify)
+	if !hasMerge {
+		return all
 	}
 	taken := make(map[any]bool, len(all))
 	return slices.DeleteFunc(all, func(m member) bool {
@@ -104,6 +95,29 @@ func (c *checker) members(n *yaml.Node, identify identifier) []member {
 		taken[identity] = true
 		return isOverridden
 	})
+}
+
+// appendMerged appends the own members of a mapping, and then those of each mapping that it merges, at any depth.
+func (c *checker) appendMerged(all []member, n *yaml.Node, identify identifier) (_ []member, hasMerge bool) {
+	own := c.distinct(n, identify)
+	i := slices.IndexFunc(own, member.isMerge)
+	if i < 0 {
+		return append(all, own...), false
+	}
+	sources := []*yaml.Node{own[i].value}
+	if list := resolve(own[i].value); list.Kind == yaml.SequenceNode {
+		sources = list.Content
+	}
+	all = append(all, slices.Delete(own, i, i+1)...)
+	for _, source := range sources {
+		switch mapping := resolve(source); {
+		case mapping.Kind != yaml.MappingNode:
+			c.failf(source, "<< merges only objects: write one, or an alias of one such as *defaults")
+		case c.checkTag(mapping):
+			all, _ = c.appendMerged(all, mapping, identify)
+		}
+	}
+	return all, true
 }
 
 // untyped checks a value of unknown type. keyType is any if the value is decoded into that, and otherwise
@@ -164,6 +178,10 @@ func (c *checker) memberValue(m member, t reflect.Type, at place) *yaml.Node {
 }
 
 func (c *checker) goMap(n *yaml.Node, t reflect.Type, at place) *yaml.Node {
+	// Such a method may read two keys as the same. Of those, the last wins in a mapping, but the first in merged parts.
+	if hasCallersMethod(t.Key()) {
+		c.keepWhole(n)
+	}
 	content := make([]*yaml.Node, 0, len(n.Content))
 	for _, m := range c.members(n, byType(t.Key())) {
 		value := m.value
@@ -208,6 +226,7 @@ func (c *checker) goStruct(n *yaml.Node, t reflect.Type, at place) *yaml.Node {
 		content = append(content, key, value)
 	}
 	if l.hasInlineMethod { // it gets the node, and may look at more than the result of merging
+		c.keepWhole(n)
 		return n
 	}
 	return withContent(n, content)

@@ -59,6 +59,7 @@ func (c *checker) method(n *yaml.Node, t reflect.Type, at place) *yaml.Node {
 	err := withoutPanic(func() error { return reflect.New(t).Interface().(funcUnmarshaler).UnmarshalYAML(tr.attempt) })
 	if tr.attempts == 0 { // nothing was checked, as when the method's target comes from the caller's defaults
 		c.needsKnownFields = true
+		c.keepWhole(n)
 	}
 	ours, isOurError := errors.AsType[*yamlread.Error](err) // t may have our method by embedding one of our types
 	if isOurError && ours.Named != "" && isOurs(t) {
@@ -77,6 +78,7 @@ func (c *checker) method(n *yaml.Node, t reflect.Type, at place) *yaml.Node {
 	default: // the error may be due to the zero value, so the final decoding decides
 		c.calls = append(c.calls, call{tr.node, t}) // to find the line if that fails too
 		c.hasFailedTrial = true
+		c.keepWhole(n)
 	}
 	return tr.node
 }
@@ -118,7 +120,7 @@ func (tr *trial) attempt(target any) error {
 		found = slices.DeleteFunc(found, isUnknownKey)
 	}
 	// Fill the target, since the method may look at it. Only a successful attempt reports its faults at once.
-	err := decode(checked, target)
+	err := decode(c.inParts(checked), target)
 	if err == nil && slices.ContainsFunc(found, isUnknownKey) {
 		err = asTypeError(found) // decode ignores unknown keys
 	}

@@ -4,6 +4,8 @@
 // reads the weight 0.5 as 0, drops the item in "exportto: [~]", and skips a blank "host:", which then matches
 // every host. [Unmarshal] checks the file first, and then lets that library decode it.
 //
+// [Locate] gives the errors of Compile and the findings of Lint their lines in such a file.
+//
 // The core packages of this module do not import this one, so they do not link yaml.
 package rewriteyaml
 
@@ -51,7 +53,8 @@ import (
 //
 // # Errors
 //
-// These mistakes are reported together, one on each line of the error, with their line numbers and remedies:
+// These mistakes are reported together, with their line numbers and remedies. The error has a line for each of
+// the first hundred, and counts the rest:
 //
 //   - A key is unknown or repeated, or a value has the wrong type. In a map whose keys are one of this
 //     module's enumerations, two spellings of one value, such as Forward and forward, are the same key.
@@ -82,8 +85,10 @@ import (
 // Aliases may repeat 16 MiB plus eight times what the file spells out. A mapping counts for 256 bytes there, and
 // any other value for 48 besides its text. That admits 300 services that share a list of 500 hosts.
 //
-// It does not make YAML safe for hostile input. Decoding takes quadratic time in the keys of one mapping, and in
-// the depth to which types with UnmarshalYAML are nested. Accept only JSON from tenants.
+// Decoding takes linear time, so a file from a customer needs only a limit on its size. There are two exceptions,
+// both with methods of your own types. The time is quadratic in the depth to which types with UnmarshalYAML are
+// nested. It is also quadratic in the keys of a mapping, if one of your methods reads these keys or decodes the
+// mapping's yaml.Node.
 //
 // # Your own types
 //
@@ -161,6 +166,7 @@ func Unmarshal(data []byte, v any) error {
 	// Most files need only the plain decode at the end. The rest is for an UnmarshalYAML that takes a function, and may
 	// now decode more than step 3 has seen, as the plugin's settings above. KnownFields refuses unknown keys there, but
 	// would also make two readers of one mapping (hasSharedKeys) refuse each other's keys.
+	checked.Content[0] = c.inParts(checked.Content[0])
 	gainsFromKnownFields := c.hasFailedTrial && !c.hasSharedKeys
 	if c.needsKnownFields || gainsFromKnownFields {
 		return c.locate(decodeKnownFields(file.Text, index, &substitution{checked.Content[0], v}))
