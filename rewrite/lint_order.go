@@ -3,11 +3,12 @@ package rewrite
 // Finding the rules that never match because an earlier one always matches first.
 
 import (
-	"fmt"
 	"strings"
 	"sync"
 
+	"github.com/readdress/readdress/internal/faults/cause"
 	"github.com/readdress/readdress/internal/match/automata"
+	"github.com/readdress/readdress/internal/match/slip"
 )
 
 // checkOrder checks the steps of one hook.
@@ -22,7 +23,8 @@ func (l *linter) checkOrder(steps []step) {
 			case covered:
 				l.reportCovered(t, earlier)
 			case lowered >= 0 && t.needsUpperCase():
-				l.report(s, t.arg, -1, fmt.Sprintf("can never match, because rule %d has put the path in lower case: write it in lower case", lowered))
+				l.add(s, t.arg, -1, cause.Textf("%s can never match, because %v has put the path in lower case: write it in lower case",
+					quote(t.text()), cause.Rule(lowered)))
 			case s.last || t.arg+1 < len(s.match): // only then does a later test depend on its failure
 				failed.add(t)
 			}
@@ -46,31 +48,35 @@ func (l *linter) checkOrder(steps []step) {
 // reportCovered reports that every URL that t matches is taken by earlier.
 func (l *linter) reportCovered(t, earlier pathTest) {
 	const remedy = "put the more specific one first"
-	problem := fmt.Sprintf("can never match, because %s of rule %d matches first", quote(earlier.text()), earlier.step.rule)
-	l.advise(t.step, t.arg, -1, problem, remedy+earlier.finalSlashAdvice(), remedy)
+	problem := cause.Textf("%s can never match, because %s of %v matches first", quote(t.text()), quote(earlier.text()), cause.Rule(earlier.step.rule))
+	remedies := cause.Textf("%s%v", remedy, earlier.finalSlashAdvice())
+	finding := cause.Textf("%v: %v", problem, remedies)
+	finding.Err = &slip.Finding{Problem: problem.Error(), Remedy: remedies.Error(), InManifest: remedy}
+	l.add(t.step, t.arg, -1, finding)
 }
 
 // reportAfterEnd reports the steps that follow end, a Last rule that matches every path.
 func (l *linter) reportAfterEnd(end *step, later []step) {
 	advice := pathTest{step: end}.finalSlashAdvice()
-	err := fmt.Errorf("can never match, because rule %d ends the hook for every path: put this rule before it%s", end.rule, advice)
+	err := cause.Textf("can never match, because %v ends the hook for every path: put this rule before it%v", cause.Rule(end.rule), advice)
 	for i := range later {
 		l.found = append(l.found, later[i].ruleError(err))
 	}
 }
 
-// finalSlashAdvice returns a further remedy if the path of t ends in a slash, and otherwise "".
+// finalSlashAdvice returns a further remedy if the path of t ends in a slash, and otherwise an empty text.
 // Lists of old addresses have many such paths that are meant as one page.
-func (t pathTest) finalSlashAdvice() string {
+func (t pathTest) finalSlashAdvice() *cause.Text {
+	rule := cause.Rule(t.step.rule)
 	switch t.step.action.op {
 	case OpRewritePathTemplate, OpRewriteURL:
 		if path, _, _ := strings.Cut(t.text(), "?"); strings.HasSuffix(path, "/") {
-			return fmt.Sprintf(", or write {$} after the final slash of rule %d, so that it does not match the paths below", t.step.rule)
+			return cause.Textf(", or write {$} after the final slash of %v, so that it does not match the paths below", rule)
 		}
 	case OpTrimPathPrefix, OpReplacePathPrefix, OpTrimPathText, OpReplacePathText:
 		if strings.HasSuffix(t.text(), "/") {
-			return fmt.Sprintf(", or make rule %d a path template that ends in /{$}, so that it does not match the paths below", t.step.rule)
+			return cause.Textf(", or make %v a path template that ends in /{$}, so that it does not match the paths below", rule)
 		}
 	}
-	return ""
+	return cause.Textf("")
 }

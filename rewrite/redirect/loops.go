@@ -3,11 +3,11 @@ package redirect
 // Following redirects through a List, to find those that never end.
 
 import (
-	"fmt"
 	"path"
 	"slices"
 	"strings"
 
+	"github.com/readdress/readdress/internal/faults/cause"
 	"github.com/readdress/readdress/internal/match/automata"
 	"github.com/readdress/readdress/internal/match/regex"
 	"github.com/readdress/readdress/internal/text/hostname"
@@ -201,8 +201,8 @@ func (w *walker) reportGrowth(trail []hop) {
 	case first.url.Host == "" && last.url.Host != "":
 		remedy += ", or give the rule a Host if this list does not serve " + quote(last.url.Host)
 	}
-	w.report(first.rule, fmt.Errorf("the redirects from %v%s come back to this rule more than %d times, after which browsers give up: %s",
-		first, w.client.clause(), maxRedirects, remedy))
+	w.report(first.rule, cause.Textf("the redirects from %v%s come back to this rule more than %d times, after which browsers give up: %s",
+		first.text(), w.client.clause(), maxRedirects, remedy))
 }
 
 // reportLoop reports the first rule of a loop.
@@ -212,24 +212,24 @@ func (w *walker) reportLoop(loop []hop) {
 	}
 	first := slices.MinFunc(loop, func(a, b hop) int { return a.rule - b.rule })
 	start := slices.Index(loop, first)
-	var way []string
-	for i := range min(len(loop), maxShownHops) {
-		way = append(way, loop[(start+i)%len(loop)].String())
+	way := first.text()
+	for i := 1; i < min(len(loop), maxShownHops); i++ {
+		way = cause.Textf("%v, %v", way, loop[(start+i)%len(loop)].text())
 	}
 	if len(loop) > maxShownHops {
-		way = append(way, fmt.Sprintf("%d more", len(loop)-maxShownHops))
+		way = cause.Textf("%v, %d more", way, len(loop)-maxShownHops)
 	}
 	remedy := "redirect to an address that is served, or narrow one of these rules"
 	if len(loop) == 1 {
 		remedy = remedyForQuery
 	}
-	err := fmt.Errorf("the redirects never end%s, because they loop through %s: %s", w.client.clause(), strings.Join(way, ", "), remedy)
+	err := cause.Textf("the redirects never end%s, because they loop through %v: %s", w.client.clause(), way, remedy)
 	w.report(first.rule, err)
 }
 
-func (h hop) String() string {
+func (h hop) text() *cause.Text {
 	if h.url.Host == "" {
 		h.url.Scheme = ""
 	}
-	return fmt.Sprintf("%s (rule %d)", quote(h.url.String()), h.rule)
+	return cause.Textf("%s (%v)", quote(h.url.String()), cause.Rule(h.rule))
 }

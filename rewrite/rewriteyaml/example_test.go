@@ -5,6 +5,7 @@ import (
 	"log"
 
 	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/rewrite/redirect"
 	"github.com/readdress/readdress/rewrite/rewriteyaml"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/split"
@@ -44,4 +45,25 @@ func ExampleUnmarshal_mistakes() {
 	// line 2: "host" has no value: write one, or indent the lines that belong to it
 	// line 4: the key "metods" is unknown: did you mean methods?
 	// line 7: "weight" is 0.5, but takes a whole number, so the fraction would be cut off: multiply all weights of the list by the same factor, as in 995 and 5 for half a percent
+}
+
+func ExampleLocate() {
+	file := []byte(`redirects:
+  - path: ^/docs/
+    to: /manual/
+  - path: ^/docs/old$
+    to: /new
+`)
+	var site struct{ Redirects []redirect.Rule }
+	err := rewriteyaml.Unmarshal(file, &site)
+	if err != nil {
+		log.Fatal(err)
+	}
+	list, err := redirect.Compile(site.Redirects, nil)
+	if err != nil {
+		log.Fatal(rewriteyaml.Locate(err, "site.yaml", file, "redirects"))
+	}
+	fmt.Println(rewriteyaml.Locate(list.Lint(), "site.yaml", file, "redirects"))
+	// Output:
+	// site.yaml:4:5: path: "^/docs/old$" can never match, because "^/docs/" of the rule on line 2 matches first: put the more specific one first
 }

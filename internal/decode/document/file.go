@@ -2,8 +2,8 @@
 // nodes know their position. It is the syntax layer of package manifests, and
 // reads the tool's other files too.
 //
-// The library uses only [ParseTrees] and [Hint], in package rewriteyaml. [Parse] and its nodes are for the
-// gateway and the tool, and are here because they share the private tables of lines, and the errors of syntax.
+// In the library, only package rewriteyaml uses it: [ParseTrees] and [Hint] for decoding, and [Parse] for
+// the positions of rules.
 package document
 
 import (
@@ -62,12 +62,13 @@ type File struct {
 	// The text of each is its name.
 	StrayAliases []*Node
 
-	text      string // in UTF-8, without byte-order marks
-	lines     []int  // offsets of the lines that an editor shows
-	yamlLines []int  // offsets of the lines that package yaml counts
-	isJSON    bool
-	overrides map[member]*Override
-	aligned   atomic.Pointer[alignment]
+	text       string // in UTF-8, without byte-order marks
+	lines      []int  // offsets of the lines that an editor shows
+	yamlLines  []int  // offsets of the lines that package yaml counts
+	isJSON     bool
+	overrides  map[member]*Override
+	aliasItems map[listItem]int32 // the offsets of the aliases in lists
+	aligned    atomic.Pointer[alignment]
 }
 
 // CheckSize returns an error if a file is larger than MaxSize.
@@ -192,6 +193,21 @@ func (f *File) Position(n *Node) Position {
 		return Position{File: f.Name}
 	}
 	return f.at(int(n.offset))
+}
+
+type listItem struct {
+	of    *collection
+	index int
+}
+
+// ItemPosition returns where an item of a list is written. For an alias, the Position of the item is
+// that of its anchor instead. An item that the list does not have stands for the whole file.
+func (f *File) ItemPosition(list *Node, i int) Position {
+	offset, isAlias := f.aliasItems[listItem{list.collection, i}]
+	if isAlias {
+		return f.at(int(offset))
+	}
+	return f.Position(list.Item(i))
 }
 
 // Between returns the text from one position up to a later one. The zero Position is the end of the file.

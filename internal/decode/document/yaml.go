@@ -33,7 +33,7 @@ func (f *File) parseYAML() ([]*Node, *Error) {
 		return nil, fault
 	}
 	c := converter{file: f, anchors: make(map[*yaml.Node]anchor)}
-	f.overrides = make(map[member]*Override)
+	f.overrides, f.aliasItems = make(map[member]*Override), make(map[listItem]int32)
 	var documents []*Node
 	err := eachDocument(f.text, func(document *yaml.Node) {
 		c.document++
@@ -116,6 +116,9 @@ func (c *converter) convert(y *yaml.Node, depth int) Node {
 	case y.Kind == yaml.SequenceNode:
 		n = newCollection(List, n.offset, len(y.Content))
 		for i, item := range y.Content {
+			if item.Kind == yaml.AliasNode {
+				c.file.aliasItems[listItem{n.collection, i}] = c.offset(item)
+			}
 			n.children = append(n.children, c.convert(item, depth+1))
 			y.Content[i] = nil // a dump of a cluster is one long list: free it as we go
 		}

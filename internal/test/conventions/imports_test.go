@@ -155,10 +155,10 @@ var importRules = []importRule{
 	},
 	{
 		pkg:      "rewrite/rewriteyaml",
-		module:   coreFoldersAnd(),
+		module:   coreFoldersAnd("rewrite"),
 		external: []string{"go.yaml.in/yaml/v3"},
 		deny:     effectsButTime,
-		fix:      "rewriteyaml knows no public package: let a type's UnmarshalYAML tell it more through a yamlread.Outline",
+		fix:      "rewriteyaml knows only the errors of rewrite, and no type that it decodes: let a type's UnmarshalYAML tell it more through a yamlread.Outline",
 	},
 	{
 		pkg:    "rewrite/rewritetest",
