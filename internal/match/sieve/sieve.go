@@ -70,9 +70,11 @@ type chain struct{ first, last int32 }
 func New(needs [][]Need) *Sieve {
 	keys, sizes := make([]string, len(needs)), map[string]int{}
 	for i, list := range needs {
+		var key []byte
 		for _, n := range list {
-			keys[i] += fmt.Sprintf("%d%q%d+%d,", n.Kind, n.Name, n.Skip, n.Count)
+			key = fmt.Appendf(key, "%d%q%d+%d,", n.Kind, n.Name, n.Skip, n.Count)
 		}
+		keys[i] = string(key)
 		sizes[keys[i]]++
 	}
 	s, groups := &Sieve{next: make([]int32, len(needs))}, map[string]*group{}
