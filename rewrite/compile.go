@@ -14,8 +14,8 @@ import (
 // defaults.
 //
 // If rules are invalid, or exceed the [limits] that bound the work for a request, the error is
-// a [RuleErrors] that lists every problem. Compile itself has no budget of time or memory, so
-// [check untrusted rules] first.
+// a [RuleErrors] that lists every problem. If they exceed the budget for loading that [RegexpLimits] describes,
+// the list ends with the rule at which they do. For the rules of customers, set [Options].Untrusted.
 //
 // # Limits of a hook
 //
@@ -37,7 +37,6 @@ import (
 // [RewriteURL] can have 32 query parameters.
 //
 // [limits]: https://github.com/readdress/readdress/blob/main/docs/reliability.md#rules-and-routes
-// [check untrusted rules]: https://github.com/readdress/readdress/blob/main/docs/tenants.md#loading-rules-from-tenants
 func Compile(rules []Rule, opts *Options) (*Program, error) {
 	p := newPreparer(opts)
 	return p.compile(rules)
@@ -52,6 +51,9 @@ func (p *preparer) compile(rules []Rule) (*Program, error) {
 	steps := make([]step, 0, len(rules))
 	for i := range rules {
 		steps = append(steps, p.prepare(i, &rules[i]))
+		if p.pricer.HasRefused() {
+			break
+		}
 		if p.countEngine(&steps[i], rules[i].Hook) > maxListText {
 			p.errs = append(p.errs, steps[i].ruleError(errListsTooLong))
 			break
@@ -65,11 +67,11 @@ func (p *preparer) compile(rules []Rule) (*Program, error) {
 		return cmp.Or(cmp.Compare(x.Hook.index(), y.Hook.index()), cmp.Compare(x.Order, y.Order))
 	})
 
-	prog := &Program{maxLength: p.opts.MaxLength}
+	prog := &Program{maxLength: p.opts.maxLength()}
 	for _, h := range Hooks() {
 		hook := &prog.hooks[h.index()]
 		hook.program, hook.allowedHosts, hook.maxLength = prog, p.allowedHosts, prog.MaxLength()
-		hook.alone.hook, hook.name = hook, h
+		hook.alone.hook, hook.name, hook.isUntrusted = hook, h, p.opts.Untrusted
 		n := 0
 		for n < len(steps) && rules[steps[n].rule].Hook == h {
 			n++
@@ -140,8 +142,7 @@ func MustCompile(rules []Rule, opts *Options) *Program {
 
 // Validate returns the error that Compile would return, usually at a fraction of the cost. It compiles
 // no regular expression, and it builds a program only if the rules are so many or so long that
-// the program might exceed the size limits. It does parse expressions, which can take seconds for
-// hostile ones; see [Compile].
+// the program might exceed the size limits.
 func Validate(rules []Rule, opts *Options) error {
 	p := newPreparer(opts)
 	p.validateOnly = true
@@ -149,9 +150,12 @@ func Validate(rules []Rule, opts *Options) error {
 		_, err := p.compile(rules)
 		return err
 	}
-	p.checksOnly = true
+	p.checksOnly = !p.opts.Untrusted // checkUntrusted reads the steps
 	for i := range rules {
 		p.prepare(i, &rules[i])
+		if p.pricer.HasRefused() {
+			break
+		}
 	}
 	return p.errs.err()
 }

@@ -3,7 +3,6 @@ package rewrite
 // The machine, which interprets the hooks that the walk and the shortcuts in Apply cannot run.
 
 import (
-	"math"
 	"strings"
 
 	"github.com/readdress/readdress/internal/match/automata"
@@ -81,6 +80,9 @@ func (m *machine) noteLast(s *step) {
 
 // step executes one instruction.
 func (m *machine) step(in *inst) (outcome int, err error) {
+	if m.hook.isUntrusted && in.buildsPath() && !m.hook.mayBuild(m.pathLen(in)) {
+		return onMiss, ErrTooLong
+	}
 	switch in.op {
 	case codeSegmentPrefix, codeTextPrefix, codeStrip:
 		var n int
@@ -135,6 +137,12 @@ func (m *machine) step(in *inst) (outcome int, err error) {
 	return onMatch, nil
 }
 
+// buildsPath reports whether in joins a constant and the rest, because it needs the whole path.
+func (in *inst) buildsPath() bool {
+	needsPath := in.op == codeSubstitute || in.op == codeList || in.op == codeTable || in.op == codeLowerPath
+	return needsPath && in.text != ""
+}
+
 // path returns the whole path as instruction in finds it.
 func (m *machine) path(in *inst) string { return in.path(m.base[m.off:], m.s) }
 
@@ -181,11 +189,6 @@ func (m *machine) replace(in *inst, sub *substitution, d *draft, matches []int) 
 
 // rebase makes path the base.
 func (m *machine) rebase(path string) { m.base, m.off = path, 0 }
-
-// intermediateLimit returns the length limit for a path or query that later
-// rules may still shorten. It exists only to bound memory. Sums of a few such limits
-// do not overflow.
-func intermediateLimit(limit int) int { return min(max(limit, defaultMaxLength), math.MaxInt/8) }
 
 // firstSegment returns the first segment of path, if a slash follows it. If
 // midSegment is set, path starts inside that segment and not at its slash.

@@ -7,7 +7,6 @@ import (
 
 	"github.com/readdress/readdress/internal/inspect"
 	"github.com/readdress/readdress/internal/match/automata"
-	"github.com/readdress/readdress/internal/match/regex"
 )
 
 // An inspector lets other packages of this module reach private state of this one. They call its methods
@@ -175,11 +174,10 @@ func (inspector) Omits(v Inverse, kind MappingKind) bool { return v.omits(kind) 
 // Limits returns the limits that Compile would derive from opts, and the errors in opts.
 func (inspector) Limits(opts *Options) (inspect.Limits, RuleErrors) {
 	p := newPreparer(opts)
-	limits := regex.Limits(p.opts.Regexp)
 	return inspect.Limits{
-		Regexp:       limits,
-		Budget:       automata.NewBudget(limits, p.opts.maxRegexps()),
-		MaxLength:    (&Program{maxLength: p.opts.MaxLength}).MaxLength(),
+		Pricer:       p.pricer,
+		Budget:       automata.NewBudget(p.pricer.Limits, p.opts.maxRegexps()),
+		MaxLength:    p.opts.maxLength(),
 		AllowedHosts: p.allowedHosts,
 	}, p.errs
 }

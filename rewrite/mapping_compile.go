@@ -45,24 +45,32 @@ func (l MappingErrors) Error() string { return errlist.Lines("rewrite: ", l) }
 func (l MappingErrors) Unwrap() []error { return errlist.Unwrap(l) }
 
 // CompileMappings validates and compiles a list of mappings, which may be empty
-// and is not retained. Only opts.Regexp is used, and opts may be nil. On
-// failure it returns nil and a [MappingErrors].
+// and is not retained. opts may be nil. Only opts.Regexp is used, and the limits that opts.Untrusted puts
+// on loading, which does not restrict where a mapping leads. On failure it returns nil and a [MappingErrors].
 func CompileMappings(list []Mapping, opts *Options) (*Mappings, error) {
 	return new(mappingCompiler).compileAll(list, opts)
 }
 
 func (c *mappingCompiler) compileAll(list []Mapping, opts *Options) (*Mappings, error) {
 	if opts != nil {
-		c.pricer.Limits = regex.Limits(opts.Regexp)
+		c.pricer = opts.pricer()
 	}
 	out := new(Mappings)
 	for i, m := range list {
 		c.index, c.kind = i, m.Kind
+		err := c.pricer.CountRule(m.From, m.To)
+		if err != nil {
+			c.fail("from", err)
+			break
+		}
 		if m.Kind < 0 || int(m.Kind) >= len(out.kinds) {
 			c.fail("kind", errors.New("unknown: use MapLocation, MapCookiePath or MapCookieDomain"))
 			continue
 		}
 		out.kinds[m.Kind] = append(out.kinds[m.Kind], c.compile(m))
+		if c.pricer.HasRefused() {
+			break
+		}
 	}
 	if len(c.errs) > 0 {
 		return nil, c.errs

@@ -145,6 +145,9 @@ func (m *machine) runTable(in *inst) (outcome int, err error) {
 			continue
 		}
 		path = m.replacePrefix(s, path, n)
+		if !m.hook.mayBuild(len(path)) {
+			return onMiss, ErrTooLong
+		}
 		if s.last {
 			outcome = onMatch
 			m.noteLast(s)

@@ -45,7 +45,7 @@ func newPreparer(opts *Options) preparer {
 	if opts != nil {
 		p.opts = *opts
 	}
-	p.pricer.Limits = regex.Limits(p.opts.Regexp)
+	p.pricer = p.opts.pricer()
 	p.checkOptions()
 	return p
 }
@@ -90,6 +90,12 @@ func (p *preparer) prepare(i int, r *Rule) step {
 	a := r.Action.Inner()
 	p.index, p.origin, p.action = i, r.Origin, a
 	s := step{rule: i, action: a, origin: r.Origin, op: a.op, last: r.Action.op == OpLast}
+	errorsBefore := len(p.errs)
+	err := p.pricer.CountRule(a.args...)
+	if err != nil {
+		p.fail("", err)
+		return s
+	}
 	if !r.Hook.Valid() {
 		p.failf("", "unknown hook %d: write BeforeLocation, AfterLocation or Forward", int8(r.Hook))
 	}
@@ -110,6 +116,9 @@ func (p *preparer) prepare(i int, r *Rule) step {
 		return s
 	}
 	p.prepareArgs(&s)
+	if p.opts.Untrusted && len(p.errs) == errorsBefore {
+		p.checkUntrusted(&s, r.Hook)
+	}
 	return s
 }
 
@@ -201,7 +210,8 @@ func (p *preparer) prepareArgs(s *step) {
 }
 
 func (p *preparer) requireAllowedHosts() {
-	if len(p.opts.AllowedHosts) == 0 && !p.opts.AllowAnyHost {
+	isRefusedAnyway := p.opts.Untrusted // by checkUntrusted, whose remedy is the right one
+	if len(p.opts.AllowedHosts) == 0 && !p.opts.AllowAnyHost && !isRefusedAnyway {
 		p.fail("", ErrNoAllowedHosts)
 	}
 }

@@ -47,6 +47,7 @@ type hookProgram struct {
 	hasPatterns      bool            // it has an expression or a template, which need a Scratch
 	patternsUseQuery bool            // one of them reads or writes the query
 	spellsDots       bool            // a rule has a hidden dot-segment in its own text
+	isUntrusted      bool            // Options.Untrusted
 	maxLength        int             // the limit for a changed path or query
 	start            *inst           // the entry point into code
 	asterisk         *inst           // the entry point for the path "*", which skips path rules

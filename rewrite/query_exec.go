@@ -38,15 +38,18 @@ const fewPrefixes = 8
 // runStages runs those of the first n query stages that have not run yet.
 func (m *machine) runStages(n int) {
 	stages := m.hook.query
-	limit := max(intermediateLimit(m.hook.maxLength), len(m.query.text))
+	limit := max(m.hook.intermediateLimit(), len(m.query.text))
 	if m.hook.hasOnePass() && !m.hook.patternsUseQuery {
 		limit = m.hook.maxLength // nothing can shorten the result
 	}
 	for q := &m.query; m.stages < n; m.stages++ {
-		if stage, ok := &stages[m.stages], false; !q.tooLong {
-			q.text, q.noPairs, ok = stage.pass.run(q.text, q.noPairs, limit, m.s)
-			q.tooLong = !ok || stage.defaults != nil && !stage.addDefaults(q, limit, m.s)
+		if q.tooLong {
+			continue
 		}
+		stage := &stages[m.stages]
+		text, noPairs, ok := stage.pass.run(q.text, q.noPairs, limit, m.s)
+		*q = q.replacedBy(text, noPairs, limit)
+		q.tooLong = q.tooLong || !ok || stage.defaults != nil && !stage.addDefaults(q, limit, m.s)
 	}
 }
 

@@ -116,21 +116,18 @@ func TestTheBudgetThatARefusalNamesLiftsIt(t *testing.T) {
 	}
 }
 
-func TestCountedRepeatsAreBoundedAsAWhole(t *testing.T) {
-	large := func(n int) []rewrite.Rule {
-		return rulesOf(lastList(n, formatted(`^/N(?:ab){1000}(?:cd){1000}`, "/"))...)
-	}
-	faults, _ := errors.AsType[rewrite.RuleErrors](rewrite.Validate(large(140), nil))
-	if len(faults) == 0 || faults[0].Index != 5 || !strings.Contains(faults[0].Error(), "or set Options.Regexp.Instructions") {
+func TestExpressionsShareABudgetForLoading(t *testing.T) {
+	large := rulesOf(lastList(200, formatted(`^/N(?:ab){1000}(?:cd){1000}`, "/"))...)
+	faults, _ := errors.AsType[rewrite.RuleErrors](rewrite.Validate(large, nil))
+	// Each has about 4,007 instructions, and its 29 bytes earn 464.
+	if len(faults) != 1 || faults[0].Index != 182 || !strings.Contains(faults[0].Error(), "or set Options.Regexp.Instructions") {
 		t.Errorf("got %.300v", faults)
 	}
-	if err := rewrite.Validate(large(140), &rewrite.Options{Regexp: rewrite.RegexpLimits{Instructions: 4096}}); err != nil {
+	if err := rewrite.Validate(large, &rewrite.Options{Regexp: rewrite.RegexpLimits{Instructions: 4096}}); err != nil {
 		t.Errorf("with the option: %.300v", err)
 	}
-	everyday := rulesOf(lastList(2000, formatted(`^/pN/([a-z0-9-]{1,255})$`, "/"))...)
-	faults, _ = errors.AsType[rewrite.RuleErrors](rewrite.Validate(everyday, nil))
-	if len(faults) == 0 || faults[0].Index/100 != 15 {
-		t.Errorf("one repeat in each: %.300v", faults)
+	if err := rewrite.Validate(rulesOf(lastList(4000, formatted(`^/pN/([a-z0-9-]{1,255})$`, "/"))...), nil); err != nil {
+		t.Errorf("one repeat in each: %.300v", err)
 	}
 	if err := rewrite.Validate(rulesOf(lastList(300, formatted("^/pN"+strings.Repeat(`/([^/]{1,255})`, 3), "/"))...), nil); err != nil {
 		t.Errorf("three repeats in each: %.300v", err)

@@ -2,7 +2,11 @@ package rewrite
 
 // Rules and options, the input of Compile.
 
-import "strconv"
+import (
+	"strconv"
+
+	"github.com/readdress/readdress/internal/match/regex"
+)
 
 // A Rule runs one action at one hook. The zero Action is a compile error, so
 // the zero Rule is too.
@@ -44,12 +48,25 @@ type Options struct {
 	Regexp RegexpLimits `json:",case:ignore"`
 	// MaxLength limits a rewritten path or query, in bytes. If it is not positive,
 	// the limit is 2 MiB. Intermediate results of regular expressions may reach the
-	// larger of MaxLength and 2 MiB.
+	// larger of MaxLength and 2 MiB. Untrusted changes both.
 	MaxLength int `json:",case:ignore"`
 	// MaxRegexps limits the regular expressions of a hook, apart from those in a long list of
 	// [Last] rules. One request may also spend that many times Regexp.Budget on all expressions of
 	// the hook. If it is not positive, it is 64.
 	MaxRegexps int `json:",case:ignore"`
+	// Untrusted is for rules and redirects that a customer has written. No other option lifts its limits:
+	//
+	//   - A rule cannot lead a request out of its host, or out of the folder of the proxy's target. So [Compile]
+	//     refuses any hook but AfterLocation, any action that changes the host, port or scheme, and text that may
+	//     spell a hidden dot-segment such as "..%2F". A redirect may still lead to another site.
+	//   - The expressions of a program or a list may cost 650,000 instructions to load, however long they are.
+	//     Its text may have 1 MiB, in which each rule counts 32 bytes more.
+	//   - MaxLength defaults to 16 KiB, and also limits the paths and queries that one rule leaves for the next.
+	//
+	// The manual has [a whole service] that takes such rules.
+	//
+	// [a whole service]: https://github.com/readdress/readdress/blob/main/docs/tenants.md#loading-rules-from-tenants
+	Untrusted bool `json:",omitzero,case:ignore" yaml:",omitempty"`
 }
 
 // RegexpLimits bounds the size of regular expressions, and the work of matching them. A field
@@ -58,9 +75,12 @@ type RegexpLimits struct {
 	// PatternBytes limits the length of an expression. The default is 4,096.
 	PatternBytes int `json:",case:ignore"`
 	// Instructions limits the size of a compiled expression, which is about one for each character,
-	// and 510 for a class with {1,255}. The default is 4,096. Unless it is set, counted repeats can
-	// also add only 16,384 instructions to all expressions of one program, list or table, and 32 more
-	// for each byte of those, up to 500,000. The first 200 instructions of each expression are free.
+	// and 510 for a class with {1,255}. The default is 4,096.
+	//
+	// Unless it is set, loading has a budget too. The expressions of one program, list or table may cost
+	// 650,000 instructions, and 16 more for each of their bytes so far, which is more than ordinary ones need.
+	// Parsing counts as well: about 100 for a Unicode class such as \pL or a wide range under (?i), and up to
+	// 100,000 for hundreds of groups inside each other.
 	Instructions int `json:",case:ignore"`
 	// Budget limits the work of matching. A simple expression takes about one unit of work for each
 	// byte that it reads. The default is 262,144 units. A request is refused with [ErrBudget] if one
@@ -75,6 +95,22 @@ const (
 	defaultMaxLength  = 2 << 20
 	defaultMaxRegexps = 64
 )
+
+// maxLength returns MaxLength or its default.
+func (o *Options) maxLength() int {
+	switch {
+	case o.MaxLength > 0:
+		return o.MaxLength
+	case o.Untrusted:
+		return untrustedMaxLength
+	}
+	return defaultMaxLength
+}
+
+// pricer returns a Pricer with the whole budget for loading.
+func (o *Options) pricer() regex.Pricer {
+	return regex.Pricer{Limits: regex.Limits(o.Regexp), Untrusted: o.Untrusted}
+}
 
 // maxRegexps returns MaxRegexps or its default.
 func (o *Options) maxRegexps() int {

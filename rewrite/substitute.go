@@ -72,7 +72,7 @@ func (sub *substitution) replace(d *draft, matches []int, lead string, hook *hoo
 		}
 		escape.MoveOutside(d.path, matches)
 	}
-	switch limit := intermediateLimit(hook.maxLength); {
+	switch limit := hook.intermediateLimit(); {
 	case sub.replacesAll() && sub.template.hasQuery:
 		err = sub.replaceAllWithQuery(d, matches, lead, limit, s)
 	case sub.replacesAll():
@@ -231,7 +231,7 @@ func (sub *substitution) replaceAllWithQuery(d *draft, matches []int, lead strin
 	return nil
 }
 
-// replacedBy returns the state of a query that a template has made of q.
+// replacedBy returns the state of a query that a rule has made of q.
 func (q queryState) replacedBy(text string, noPairs bool, limit int) queryState {
 	return queryState{text, noPairs, q.tooLong || len(text) > max(limit, len(q.text))}
 }
@@ -295,7 +295,7 @@ func (parts templateParts) expand(input string, match []int) string {
 // replaceURL is replaceWhole for a template that changes more than the path. All new
 // components are parts of one string, which costs a caller without a Scratch one allocation.
 func (sub *substitution) replaceURL(d *draft, match []int, lead string, hook *hookProgram, s *Scratch) error {
-	t, limit := &sub.template, intermediateLimit(hook.maxLength)
+	t, limit := &sub.template, hook.intermediateLimit()
 	var toHost templateParts
 	if sub.url != nil {
 		toHost = sub.url.toHost

@@ -68,7 +68,7 @@ func (c *checker) pathExpression(text string) (e expression, ok bool) {
 		err = noSlashExpr(text, parsed, err)
 	}
 	if err == nil {
-		parsed, err = parsed.ForPaths() // so that é matches %C3%A9, and %2F also %2f
+		parsed, err = c.pricer.ForPaths(parsed) // so that é matches %C3%A9, and %2F also %2f
 	}
 	if err == nil {
 		e.Price, err = c.pricer.Price(parsed, 1) // with one anchor, ^

@@ -78,20 +78,24 @@ func TestEverydayPathsOfRoutes(t *testing.T) {
 	}
 }
 
-func TestCountedRepeatsOfATableAreBoundedAsAWhole(t *testing.T) {
+func TestTheExpressionsOfATableShareABudgetForLoading(t *testing.T) {
 	const large = "(?:ab){1000}(?:cd){1000}"
 	routesWith := func(suffix func(i int) string) []numbered {
-		return beforeFallback(140, func(i int) numbered {
+		return beforeFallback(200, func(i int) numbered {
 			if i%2 == 0 {
 				return numbered{Pattern: route.Pattern{Host: fmt.Sprint("h", i), Path: "/" + large + suffix(i), Type: route.Regex}}
 			}
 			return numbered{Pattern: route.Pattern{Host: fmt.Sprint("h", i)}, When: route.Conditions{Headers: one("A", route.Matches, large+suffix(i))}}
 		})
 	}
-	_, err := route.NewTable(routesWith(func(i int) string { return fmt.Sprint(i) }), nil)
+	ordinary := numbered{Pattern: route.Pattern{Host: "last", Path: `/users/\d+`, Type: route.Regex}, Value: 777}
+	table, err := route.NewTable(append(routesWith(func(i int) string { return fmt.Sprint(i) }), ordinary), nil)
 	faults, _ := errors.AsType[route.RouteErrors](err)
-	if len(faults) != 105 || !strings.Contains(faults[0].Error(), "or set Options.Regexp.Instructions") {
+	if len(faults) != 19 || !strings.Contains(faults[0].Error(), "or set Options.Regexp.Instructions") {
 		t.Errorf("%d faults: %.300v", len(faults), err)
+	}
+	if got, _ := table.Lookup("last", "/users/7"); got != ordinary.Value {
+		t.Errorf("a route that pays for itself is missing behind the refused ones: got %d", got)
 	}
 	if _, err := route.NewTable(routesWith(func(int) string { return "" }), nil); err != nil {
 		t.Errorf("routes that share their expressions: %.300v", err)

@@ -66,8 +66,10 @@ func (t *Table[T]) empty() bool { return t == nil || len(t.values) == 0 }
 // most 64 bytes per route, plus 16 with priorities, in addition to text,
 // values, each distinct regular expression and set of conditions, an index
 // for each host that has templates or many expressions, and one for each path
-// that many routes share. A single hostile expression can take seconds, so
-// check untrusted routes as [rewrite.Compile] advises.
+// that many routes share.
+//
+// The expressions have a budget for loading, which [rewrite.RegexpLimits] describes. Once that is used up, each
+// further route whose expressions cost more than their bytes add to it is invalid.
 func NewTable[T any](routes []Route[T], opts *Options) (*Table[T], error) {
 	t := &Table[T]{values: make([]T, len(routes))}
 	b := newBuilder(len(routes), newChecker(opts, true))

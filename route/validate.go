@@ -10,8 +10,7 @@ import (
 // Validate returns the error that NewTable would return for one route, a
 // RouteErrors, or nil. It builds no table and compiles no regular expression. It cannot
 // know whether other routes have used up a limit of the whole table: that on similar segments of a
-// [Template], or that on counted repeats in [rewrite.RegexpLimits]. It does parse expressions,
-// which can take seconds for hostile ones; see [NewTable].
+// [Template], or the budget for loading in [rewrite.RegexpLimits].
 func Validate(p Pattern, when Conditions, opts *Options) error {
 	c := newChecker(opts, false)
 	c.hostName(p.Host)

@@ -12,7 +12,7 @@ import (
 
 // Limits are rewrite.Options in the form that a request is checked against.
 type Limits struct {
-	Regexp       regex.Limits
+	Pricer       regex.Pricer        // has its whole budget for loading
 	Budget       automata.Budget     // what each request may spend on expressions
 	MaxLength    int                 // of a Location, in bytes
 	AllowedHosts *hostname.AllowList // nil if the option is not set

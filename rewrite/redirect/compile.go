@@ -61,22 +61,26 @@ type rule struct {
 }
 
 // Compile validates rules and compiles them. The arguments are not retained, and a nil opts uses
-// safe defaults. The time is linear in the number of rules, but a single hostile expression can take
-// seconds; see [rewrite.Compile].
+// safe defaults. The time is linear in the size of the rules. For those of customers, set [rewrite.Options].Untrusted.
 //
-// The error is a [rewrite.RuleErrors] with every fault. The Index of each is that of the rule, and
+// The error is a [rewrite.RuleErrors] with every fault, or with those up to the rule at which the list
+// exceeds the budget for loading that [rewrite.RegexpLimits] describes. The Index of each is that of the rule, and
 // its Param is the key of the field, such as "to", "unless[1]" or "headers[Accept]".
 func Compile(rules []Rule, opts *rewrite.Options) (*List, error) {
-	l, faults := compile(rules, opts, bothSpellings)
-	if len(faults) == 0 {
+	first := newCompiler(opts, bothSpellings)
+	l := first.compile(rules)
+	switch {
+	case len(first.faults) == 0:
 		return l, nil
+	case first.pricer.HasRefused(): // a second attempt would have a second budget
+		return nil, first.faults
 	}
-	tooLarge := faults[0] // if the second attempt succeeds, only the second spellings can have caused it
-	l, faults = compile(rules, opts, ownSpelling)
-	if len(faults) > 0 {
-		return nil, faults
+	second := newCompiler(opts, ownSpelling)
+	l = second.compile(rules)
+	if len(second.faults) > 0 {
+		return nil, second.faults
 	}
-	l.tooLarge = tooLarge
+	l.tooLarge = first.faults[0] // only the second spellings can have caused it
 	return l, nil
 }
 
@@ -85,17 +89,25 @@ type spellings bool
 
 const bothSpellings, ownSpelling spellings = true, false
 
-func compile(rules []Rule, opts *rewrite.Options, s spellings) (*List, rewrite.RuleErrors) {
+func newCompiler(opts *rewrite.Options, s spellings) *compiler {
 	limits, faults := inrewrite.Limits(opts)
-	pricer := regex.Pricer{Limits: limits.Regexp, Cache: regex.NewCacheOfLong()}
-	c := compiler{pricer: pricer, spellings: s, faults: faults, known: map[expressionKey]*expression{}}
+	pricer := limits.Pricer
+	pricer.Cache = regex.NewCacheOfLong()
+	return &compiler{limits: limits, pricer: pricer, spellings: s, faults: faults, known: map[expressionKey]*expression{}}
+}
+
+// compile returns a list that is usable only if no fault was recorded.
+func (c *compiler) compile(rules []Rule) *List {
 	l := &List{
 		rules:         make([]rule, 0, min(len(rules), maxExpressions)),
 		hosts:         hostIndex{fixed: map[string][]*group{}},
-		limits:        limits,
+		limits:        c.limits,
 		maxPassedOver: maxPassedOver,
 	}
 	for c.index = range rules {
+		if c.pricer.Untrusted && !c.admit(&rules[c.index]) {
+			break
+		}
 		r := c.parse(rules[c.index])
 		if len(c.faults) == 0 { // or the scheme may be any text
 			var err error
@@ -105,17 +117,20 @@ func compile(rules []Rule, opts *rewrite.Options, s spellings) (*List, rewrite.R
 		l.rules = append(l.rules, r)
 		if c.isFull() {
 			c.fail("", -1, errTooLarge)
+		}
+		if c.mustStop() {
 			break
 		}
 	}
 	if len(c.faults) == 0 {
 		c.build(l)
 	}
-	return l, c.faults
+	return l
 }
 
 // A compiler collects the faults and the size of a list.
 type compiler struct {
+	limits inspect.Limits
 	pricer regex.Pricer
 	index  int // of the current rule
 	faults rewrite.RuleErrors
@@ -131,6 +146,9 @@ type expressionKey struct {
 }
 
 func (c *compiler) isFull() bool { return c.expressions > maxExpressions || c.size > maxSize }
+
+// mustStop reports whether the list has passed a limit, after which nothing more is parsed.
+func (c *compiler) mustStop() bool { return c.isFull() || c.pricer.HasRefused() }
 
 func (c *compiler) fail(field string, offset int, err error) {
 	c.faults = append(c.faults, &rewrite.RuleError{Index: c.index, Param: field, Offset: offset, Err: err})
@@ -157,6 +175,21 @@ func (c *compiler) isReadable(field, text string) bool {
 	return false
 }
 
+// admit counts the text of an untrusted rule, and records a fault if the list has too much.
+func (c *compiler) admit(r *Rule) bool {
+	texts := slices.Concat([]string{r.Scheme, r.Host, r.Path, r.To}, r.Unless, r.Query)
+	for _, headers := range []map[string]string{r.Headers, r.UnlessHeaders} {
+		for name, value := range headers {
+			texts = append(texts, name, value)
+		}
+	}
+	err := c.pricer.CountRule(texts...)
+	if err != nil {
+		c.fail("", -1, err)
+	}
+	return err == nil
+}
+
 // parse validates a rule. The result is usable only if no fault was recorded.
 func (c *compiler) parse(from Rule) rule {
 	r := rule{Rule: from}
@@ -174,7 +207,7 @@ func (c *compiler) parse(from Rule) rule {
 		r.conditions, names.query = c.parseConditions(&from)
 		names.hasHeaders = r.hasHeaders()
 	}
-	if r.To != "" {
+	if r.To != "" && !c.mustStop() { // or the groups that it refers to may not have been parsed
 		r.target = c.parseTarget(r.To, r.DropQuery, names)
 	}
 	if err := checkStatus(r.Status, r.To != ""); err != nil {
@@ -205,7 +238,7 @@ func (c *compiler) parseTarget(text string, dropQuery bool, from captures) *targ
 func (c *compiler) parseUnless(texts []string) *expressionSet {
 	set := new(expressionSet)
 	for i, text := range texts {
-		if c.isFull() {
+		if c.mustStop() {
 			break
 		}
 		e, _ := c.parseExpression(unlessField(i), text, ofUnless)
@@ -236,12 +269,14 @@ func (c *compiler) parseExpression(field, text string, of *subject) (*expression
 	e := c.known[key]
 	if e == nil {
 		e, err = newExpression(parsed, &c.pricer, of, c.spellings)
-		if err != nil {
-			c.fail(field, -1, err)
-			return nil, nil
-		}
-		c.known[key] = e
+	} else {
+		err = c.pricer.Reuse(parsed, e.Price)
 	}
+	if err != nil {
+		c.fail(field, -1, err)
+		return nil, nil
+	}
+	c.known[key] = e
 	e.uses++
 	c.size += pieceSize * cmp.Or(e.writtenSize, e.Instructions)
 	for _, opening := range e.Openings.List {

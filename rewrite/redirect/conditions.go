@@ -51,7 +51,7 @@ func (c *compiler) parseConditions(from *Rule) (*conditions, queryGroups) {
 		groups queryGroups
 	)
 	for i, text := range from.Query {
-		if c.isFull() {
+		if c.mustStop() {
 			break
 		}
 		e, parsed := c.parseExpression(queryField(i), text, ofQuery)
@@ -64,7 +64,7 @@ func (c *compiler) parseConditions(from *Rule) (*conditions, queryGroups) {
 
 func (c *compiler) parseHeaders(key string, headers map[string]string, mustMatch bool) (list []headerCondition) {
 	for _, name := range slices.Sorted(maps.Keys(headers)) {
-		if c.isFull() {
+		if c.mustStop() {
 			break
 		}
 		if !c.isReadable(key, name) {

@@ -1,6 +1,7 @@
 package redirect_test
 
 import (
+	"errors"
 	"fmt"
 	"net/url"
 	"slices"
@@ -10,6 +11,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/readdress/readdress/internal/test/optin"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/redirect"
 )
@@ -55,9 +57,9 @@ func TestNestedRepeatsRuleOutALongPath(t *testing.T) {
 	assert.Equal(t, -1, got.Rule)
 }
 
-func TestCountedRepeatsOfAListAreBoundedAsAWhole(t *testing.T) {
+func TestTheExpressionsOfAListShareABudgetForLoading(t *testing.T) {
 	const large = "^/(?:ab){1000}(?:cd){1000}"
-	list := slices.Repeat(rules{{Path: large, Status: 410}}, 140)
+	list := slices.Repeat(rules{{Path: large, Status: 410}}, 200)
 	for i := range list {
 		list[i].Host = fmt.Sprint("h", i)
 	}
@@ -66,6 +68,9 @@ func TestCountedRepeatsOfAListAreBoundedAsAWhole(t *testing.T) {
 		list[i].Path += fmt.Sprint(i)
 	}
 	_, err := redirect.Compile(list, nil)
+	faults, _ := errors.AsType[rewrite.RuleErrors](err)
+	require.Len(t, faults, 1, "it stops at the first refusal")
+	assert.Equal(t, 182, faults[0].Index)
 	assert.ErrorContains(t, err, "or set Options.Regexp.Instructions")
 }
 
@@ -84,11 +89,44 @@ func TestListOfCrawlersCompilesWithTheDefaults(t *testing.T) {
 	}
 }
 
-func TestTheEscapesOfAQueryDoNotCountTowardsTheSizeOfAList(t *testing.T) {
+func TestHeavyEscapesOfAQueryCountTowardsTheBudgetButNotTheSizeOfAList(t *testing.T) {
+	optin.Heavy.Require(t)
 	rules := make([]redirect.Rule, 400)
 	for i := range rules {
 		rules[i] = redirect.Rule{Path: "^/a$", Query: []string{fmt.Sprintf(`(?i)q%d=[\w äöüßéèêàç€–]{1,255}$`, i)}, To: "/b"}
 	}
 	_, err := redirect.Compile(rules, nil)
+	assert.ErrorContains(t, err, `rule 60: query[0]: "(?i)q60=`)
+	_, err = redirect.Compile(rules, &rewrite.Options{Regexp: rewrite.RegexpLimits{Instructions: 4096}})
 	assert.NoError(t, err)
+}
+
+func TestHeavyLongListsInAnyScriptLoad(t *testing.T) {
+	optin.Heavy.Require(t)
+	inPath := func(expr string) redirect.Rule { return redirect.Rule{Path: expr, To: "/new"} }
+	inQuery := func(expr string) redirect.Rule {
+		return redirect.Rule{Path: `^/index\.php$`, Query: []string{expr}, To: "/new"}
+	}
+	for format, rule := range map[string]func(string) redirect.Rule{
+		`^/tag%d/([\p{L}\p{N}-]+)$`: inPath,
+		`(?i)(?:^|&)title=Заглавная страница раздела %d(?:&|$)`: inQuery,
+	} {
+		t.Run(format, func(t *testing.T) {
+			list := make(rules, 8000)
+			for i := range list {
+				list[i] = rule(fmt.Sprintf(format, i))
+			}
+			_, err := redirect.Compile(list, nil)
+			assert.NoError(t, err)
+		})
+	}
+}
+
+func TestAClassWhoseRangeEndsInABracket(t *testing.T) {
+	list := compile(t, rules{{Path: `^/[A-[:a:][])]x$`, Status: 410}}, nil)
+	for path, want := range map[string]int{"/B)x": 410, "/a)x": 410, "/b)x": 0, "/Bx": 0} {
+		got, err := list.Find(request(t, path))
+		require.NoError(t, err)
+		assert.Equal(t, want, got.Status, path)
+	}
 }

@@ -65,8 +65,8 @@ func newDirectoryFinder(routes []route.Route[*endpoint], opts *route.Options) in
 
 // newPartFinder returns the Finder of some routes of a valid table.
 //
-// The limit on counted repeats grows with the text of all expressions, so a part can exceed it although
-// the whole does not. Setting Instructions lifts that limit. It also changes what a request pays for a
+// The budget for loading grows with the text of all expressions, so a part can exceed it although
+// the whole does not. Setting Instructions lifts that budget. It also changes what a request pays for a
 // large expression, so it is set only for a part that needs it.
 func newPartFinder(part []route.Route[*endpoint], opts *route.Options) inroute.Finder[*endpoint] {
 	table, err := route.NewTable(part, opts)

@@ -83,17 +83,17 @@ func TestSpellingAgreesWithAReference(t *testing.T) {
 }
 
 // The routes with punctuation and the directories each get a table of their own. It lacks the text of
-// the other expressions, which has raised the limit on counted repeats for the whole.
-func TestAPartOfTheRoutesMayHaveManyCountedRepeats(t *testing.T) {
+// the other expressions, which has raised the budget for loading the whole.
+func TestAPartOfTheRoutesMayHaveManyCostlyExpressions(t *testing.T) {
 	var teams, others []handlerRoute
 	for i := range 16 {
 		team := routehttp.On(fmt.Sprintf("/@team%d/", i), echo)
-		team.When.Headers = []route.Condition{{Name: "X-Key", Test: route.Matches, Value: fmt.Sprintf("%d[a-z]{1,1000}", i)}}
+		team.When.Headers = []route.Condition{{Name: "X-Key", Test: route.Matches, Value: fmt.Sprintf("%d[a-z%s]+", i, strings.Repeat(`\pZ`, 1300))}}
 		teams = append(teams, team)
-		others = append(others, ofType(route.Regex, fmt.Sprintf("/%d/%s/[0-9]+$", i, strings.Repeat("x", 60))))
+		others = append(others, ofType(route.Regex, fmt.Sprintf("/%d/%s/[0-9]+$", i, strings.Repeat("x", 2000))))
 	}
 	_, err := routehttp.NewHandler(nil, teams...)
-	require.ErrorContains(t, err, "counted repeats")
+	require.ErrorContains(t, err, "too costly to load")
 
 	h := newHandler(t, nil, slices.Concat(others, teams)...)
 	for i := range teams {

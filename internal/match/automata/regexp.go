@@ -93,7 +93,9 @@ func compile(expr string, tree *syntax.Regexp) (*Regexp, error) {
 	return re, nil
 }
 
-func (re *Regexp) fallback() *regexp.Regexp { return re.standard.get(regexp.MustCompile, re.expr) }
+func (re *Regexp) fallback() *regexp.Regexp { return re.standard.get(newFallback, re.expr) }
+
+func newFallback(expr string) *regexp.Regexp { return regexp.MustCompile(regex.Prefolded(expr)) }
 
 // RulesOut reports whether re is anchored with ^, and a [Filter] shows that it cannot match path.
 // steps bounds the work and is reduced by it, as [Pass.Steps] is. If the steps run out, the result is false.
@@ -103,7 +105,7 @@ func (re *Regexp) RulesOut(path string, steps *int) bool {
 }
 
 func newAnchoredFilter(expr string) *Filter {
-	tree, err := syntax.Parse(expr, syntax.Perl)
+	tree, err := regex.ParseTree(expr)
 	if err != nil || !hasAnchor(tree) {
 		return nil
 	}

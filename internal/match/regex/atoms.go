@@ -14,20 +14,19 @@ import (
 type atom struct {
 	offset, width int    // in the expression
 	text          string // the atom as an expression of its own
+	depth         int    // the number of groups around it
 	folds         bool   // (?i) is in force
 	isQuoted      bool   // it stands between \Q and \E
 }
 
-var (
-	groupOpening = regexp.MustCompile(`^\((?:\?(?:P?<\w+>|([imsU]*)(?:-([imsU]*))?([:)])))?`)
-	longEscape   = regexp.MustCompile(`^\\(?:x[[:xdigit:]]{2}|[0-7]{2,3}|[pP][A-Za-z])`)
-)
+var groupOpening = regexp.MustCompile(`^\((?:\?(?:P?<\w+>|([imsU]*)(?:-([imsU]*))?([:)])))?`)
 
-// forEachAtom calls visit for those atoms of a valid expression that may match a wanted character. Letters,
-// digits, dots, hyphens and slashes are never wanted.
-func forEachAtom(text string, isWanted func(rune) bool, visit func(atom)) {
+// forEachAtom calls visit for those atoms of an expression that may match a wanted character. Letters, digits, dots,
+// hyphens and slashes are never wanted. With fold, the expression is read as if it began with (?i). If it is invalid,
+// only the atoms before its first fault are right.
+func forEachAtom(text string, fold bool, isWanted func(rune) bool, visit func(atom)) {
 	var room [8]bool
-	folds := append(room[:0], false) // for the expression and each open group
+	folds := append(room[:0], fold) // for the expression and each open group
 	for at, width := 0, 0; at < len(text); at += width {
 		rest, innermost := text[at:], &folds[len(folds)-1]
 		width = atomLen(rest)
@@ -44,30 +43,23 @@ func forEachAtom(text string, isWanted func(rune) bool, visit func(atom)) {
 			}
 		case token == "(":
 			folds = append(folds, *innermost)
-		case token == ")":
+		case token == ")" && len(folds) > 1:
 			folds = folds[:len(folds)-1]
 		case strings.HasPrefix(token, `\Q`):
 			for i, r := range strings.TrimSuffix(token[len(`\Q`):], `\E`) {
 				if isWanted(r) {
-					visit(atom{at + len(`\Q`) + i, utf8.RuneLen(r), regexp.QuoteMeta(string(r)), *innermost, true})
+					visit(atom{at + len(`\Q`) + i, utf8.RuneLen(r), regexp.QuoteMeta(string(r)), len(folds) - 1, *innermost, true})
 				}
 			}
 		case mayBeWanted(token, isWanted):
-			visit(atom{at, width, token, *innermost, false})
+			visit(atom{at, width, token, len(folds) - 1, *innermost, false})
 		}
 	}
 }
 
 // atomLen is tokenLen, but keeps the bytes of one character together, also in \x20 and \pL.
 func atomLen(s string) int {
-	if s[0] >= utf8.RuneSelf {
-		_, width := utf8.DecodeRuneInString(s)
-		return width
-	}
-	if len(s) > 2 && s[0] == '\\' && strings.Contains("xpP01234567", s[1:2]) {
-		return max(tokenLen(s), len(longEscape.FindString(s)))
-	}
-	return tokenLen(s)
+	return max(tokenLen(s), characterLen(s))
 }
 
 // mayBeWanted saves the tokens of ordinary expressions from being parsed once more.
@@ -87,6 +79,10 @@ func (a atom) class() []rune {
 	case err != nil:
 	case re.Op == syntax.OpCharClass:
 		return re.Rune
+	case re.Op == syntax.OpAnyChar:
+		return []rune{0, unicode.MaxRune}
+	case re.Op == syntax.OpAnyCharNotNL:
+		return []rune{0, '\n' - 1, '\n' + 1, unicode.MaxRune}
 	case re.Op == syntax.OpLiteral && folds(re): // the parser's form of [Ää]
 		other := unicode.SimpleFold(re.Rune[0])
 		return []rune{re.Rune[0], re.Rune[0], other, other}

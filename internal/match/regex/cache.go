@@ -25,10 +25,10 @@ func (c *Cache) Valid(text string) *Expr {
 	return e
 }
 
-// Tree is syntax.Parse with the flags of package regexp. The result must not be modified.
+// Tree is [ParseTree] with the Cache. The result must not be modified.
 func (c *Cache) Tree(text string) (*syntax.Regexp, error) {
 	if !c.keeps(text) {
-		return syntax.Parse(text, syntax.Perl)
+		return ParseTree(text)
 	}
 	e, err := c.parse(text, syntax.Perl)
 	if err != nil {

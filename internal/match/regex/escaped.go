@@ -47,14 +47,14 @@ func EscapedText(text string) string {
 
 // Escaped returns e with escapes in place of the characters that a path has only as escapes. The groups stay
 // the same. If the result is too large to be parsed, Escaped returns e and an error.
-func (e *Expr) Escaped() (*Expr, error) {
-	return e.derived(replaceAtoms(e.text, isEscaped, atom.alternatives))
-}
+func (e *Expr) Escaped() (*Expr, error) { return e.derived(e.escapedText()) }
 
-// ForQueries returns e as it is matched against a query, which has each character as the client has sent it. So a space,
+func (e *Expr) escapedText() string { return replaceAtoms(e.text, isEscaped, atom.alternatives) }
+
+// queryText returns e as it is matched against a query, which has each character as the client has sent it. So a space,
 // a control or a character beyond ASCII gets its escapes beside it, and a space a "+" too. Literal escapes match in either
-// case. Other characters stay, because browsers do not escape "?", "|" or braces there. It fails as [Expr.Escaped] does.
-func (e *Expr) ForQueries() (*Expr, error) {
+// case. Other characters stay, because browsers do not escape "?", "|" or braces there.
+func (e *Expr) queryText() string {
 	isKeptRaw := func(r rune) bool { return ' ' < r && r < 0x7F }
 	text, _ := eitherCase(replaceAtoms(e.text, func(r rune) bool { return !isKeptRaw(r) }, func(a atom) []string {
 		_, escaped, _ := a.members()
@@ -71,7 +71,7 @@ func (e *Expr) ForQueries() (*Expr, error) {
 		}
 		return list
 	}))
-	return e.derived(text)
+	return text
 }
 
 // InBothSpellings returns e with its escape beside each punctuation mark that only some clients escape, so that
@@ -141,12 +141,15 @@ func (e *Expr) writtenAs(original *Expr) *Expr {
 	return &derived
 }
 
+// writtenText returns the text that the user has written for e.
+func (e *Expr) writtenText() string { return cmp.Or(e.written, e).text }
+
 // replaceAtoms replaces each atom of a valid expression that may match a wanted character by its alternatives,
 // unless those are nil.
 func replaceAtoms(text string, isWanted func(rune) bool, alternatives func(atom) []string) string {
 	var b strings.Builder
 	written := 0
-	forEachAtom(text, isWanted, func(a atom) {
+	forEachAtom(text, false, isWanted, func(a atom) {
 		with, end := alternatives(a), a.offset+a.width
 		if with == nil {
 			return

@@ -19,7 +19,7 @@ import (
 // "". offset is that of the cause.
 func (e *Expr) MissedEscapes() (problem string, offset int) {
 	offset, hasSpace := -1, sync.OnceValue(e.hasSpace)
-	forEachAtom(e.text, isEscaped, func(a atom) {
+	forEachAtom(e.text, false, isEscaped, func(a atom) {
 		if problem != "" {
 			return
 		}
@@ -87,7 +87,7 @@ func excludedByName(text string, class []rune) (r rune, found bool) {
 // hasSpace reports whether e matches a space somewhere, so that a class such as [^ /] is meant to stop at one.
 // Without that, the class is usually a habit from expressions for a request line, where a space ends the path.
 func (e *Expr) hasSpace() (found bool) {
-	forEachAtom(e.text, isEscaped, func(a atom) {
+	forEachAtom(e.text, false, isEscaped, func(a atom) {
 		_, escaped, _ := a.members()
 		found = found || slices.Contains(escaped, ' ')
 	})

@@ -20,8 +20,16 @@ import (
 // has. The expression is usable nevertheless.
 func (e *Expr) ForPaths() (*Expr, error) {
 	escaped, err := e.Escaped()
-	if err != nil || !strings.Contains(escaped.text, "%") {
+	if err != nil {
 		return escaped, err
+	}
+	return e.inEitherCase(escaped)
+}
+
+// inEitherCase is the second half of ForPaths.
+func (e *Expr) inEitherCase(escaped *Expr) (*Expr, error) {
+	if !strings.Contains(escaped.text, "%") {
+		return escaped, nil
 	}
 	text, fault := eitherCase(escaped.text)
 	if fault != nil && escaped != e { // the error has to give an offset in what was written

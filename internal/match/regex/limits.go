@@ -8,9 +8,9 @@ package regex
 // the search fits Limits.Budget, and so it needs no limit while it runs.
 //
 // An expression is "small" up to small.Instructions. A larger one, such as a{1000}, is accepted up to
-// Limits.Instructions, with two precautions. Its price is raised, so that fewer paths are covered. And only so
-// many such repeats may be loaded together; see maxGrowth. A user who sets Limits.Instructions, even to its
-// default, wants large expressions, and gets neither precaution.
+// Limits.Instructions, but its price is raised, so that fewer paths are covered. All expressions of a Pricer also
+// share a budget for loading; see budget.go. A user who sets Limits.Instructions, even to its default, wants large
+// expressions, and gets neither precaution.
 
 import (
 	"errors"
@@ -34,17 +34,6 @@ var defaults = Limits{PatternBytes: 4096, Instructions: 4096, Budget: 1 << 18}
 
 // small has the sizes of a small expression. OrSmall makes them the limits, for expressions of many tenants.
 var small = Limits{PatternBytes: 512, Instructions: 200}
-
-// A counted repeat makes a short expression large: a{1000} has a thousand instructions. Any expression may have
-// the size of a small one, or two instructions for each of its bytes if that is more. What it has beyond that
-// is its "growth". These constants bound the total growth of the expressions that one Pricer sees.
-//
-// This does not bound the time of loading: it counts neither small expressions nor the work of parsing classes.
-const (
-	maxGrowth     = 500_000 // never exceeded, however many bytes there are
-	freeGrowth    = 16_384  // always allowed
-	growthPerByte = 32      // allowed in addition, for each byte of the expressions
-)
 
 // OrSmall returns l with the small default for PatternBytes and Instructions, where they are 0 or less.
 func (l Limits) OrSmall() Limits {
@@ -71,19 +60,33 @@ func (l Limits) OrDefaults() Limits {
 	return l
 }
 
-// Parse parses an expression that is not too long, as if it began with (?i) if
-// fold is set. A syntax error wraps a *syntax.Error.
-func (l Limits) Parse(text string, fold bool) (*Expr, error) { return l.parse(text, fold, nil) }
+// A Pricer applies Limits to the expressions of one program, list or table.
+type Pricer struct {
+	Limits
+	Untrusted bool   // the budget for loading is fixed, and Limits.Instructions does not lift it
+	Cache     *Cache // may be nil
 
-func (l Limits) parse(text string, fold bool, cache *Cache) (*Expr, error) {
-	if most := l.OrDefaults().PatternBytes; len(text) > most {
+	spent      int64 // of that budget, less what the expressions have earned
+	text       int   // what CountRule has counted
+	hasRefused bool
+}
+
+// Parse parses an expression that is not too long or too costly, as if it began with (?i) if
+// fold is set. A syntax error wraps a *syntax.Error.
+func (p *Pricer) Parse(text string, fold bool) (*Expr, error) {
+	if most := p.OrDefaults().PatternBytes; len(text) > most {
 		return nil, raisable("PatternBytes", "%s is %d bytes long: at most %d; write a shorter expression", quote(text), len(text), most)
+	}
+	p.earn(text)
+	err := p.charge(text, parseCost(text, fold))
+	if err != nil {
+		return nil, err
 	}
 	flags := syntax.Perl
 	if fold {
 		flags |= syntax.FoldCase
 	}
-	e, err := cache.parse(text, flags)
+	e, err := p.Cache.parse(text, flags)
 	if err == nil {
 		return e, nil
 	}
@@ -124,16 +127,6 @@ func (p *Price) LongPathBytes() int {
 	return p.CoveredBytes
 }
 
-// A Pricer applies Limits to the expressions of one program, list or table.
-type Pricer struct {
-	Limits
-	Cache        *Cache // may be nil
-	grown, bytes int    // the growth and the length of the expressions so far; see maxGrowth
-}
-
-// Parse is Limits.Parse with the Cache of p.
-func (p *Pricer) Parse(text string, fold bool) (*Expr, error) { return p.parse(text, fold, p.Cache) }
-
 // countedExcess is how many instructions beyond the limit are still counted exactly, so that the error
 // shows how far to raise the limit.
 const countedExcess = 4096
@@ -141,8 +134,18 @@ const countedExcess = 4096
 // Price returns the price of e, or an error if it is too large. anchors is how many of ^ and $ the caller
 // will put around e, each of which takes an instruction.
 func (p *Pricer) Price(e *Expr, anchors int) (Price, error) {
+	price, err := p.price(e, anchors)
+	if err != nil {
+		return price, err
+	}
+	return price, p.charge(e.writtenText(), price.Instructions)
+}
+
+// price is Price without the budget for loading.
+func (l Limits) price(e *Expr, anchors int) (Price, error) {
 	const tooLarge = "%s compiles to %d instructions%s: at most %d; write a simpler expression or smaller repeats, such as + for {1,255}"
-	l := p.OrDefaults() // p.Instructions stays 0 if the user has not set it
+	wantsLarge := l.Instructions > 0
+	l = l.OrDefaults()
 	text, counting := e.text, ""
 	if e.written != nil {
 		text, counting = e.written.text, ", with three for each byte that a path has as an escape"
@@ -150,7 +153,6 @@ func (p *Pricer) Price(e *Expr, anchors int) (Price, error) {
 			l.Instructions *= roomForEscapes
 		}
 	}
-	p.bytes += len(text)
 	// Counting exactly expands the repeats, which takes memory, so a lower bound refuses huge ones first.
 	if least := leastInstructions(e.tree); least-l.Instructions > countedExcess {
 		return Price{}, raisable("Instructions", tooLarge, quote(text), least, " or more"+counting, l.Instructions)
@@ -160,18 +162,9 @@ func (p *Pricer) Price(e *Expr, anchors int) (Price, error) {
 	if n > l.Instructions {
 		return Price{}, raisable("Instructions", tooLarge, quote(text), n, counting, l.Instructions)
 	}
-	if n <= small.Instructions || p.Instructions > 0 { // it is small, or large ones are wanted
+	if n <= small.Instructions || wantsLarge {
 		return Price{Instructions: own, Budget: l.Budget, PerByte: own, CoveredBytes: l.Budget / n}, nil
 	}
-	// The two precautions for a large expression: limit the total growth, and raise the price.
-	grown := p.grown + max(n-max(small.Instructions, 2*len(e.text)), 0)
-	most := min(freeGrowth+growthPerByte*min(p.bytes, maxGrowth), maxGrowth) // the inner min prevents an overflow
-	if grown > most {
-		err := cause.Unsupportedf("%s has counted repeats, which with those before it add over %d instructions: write + in place of {1,n}",
-			quote(text), most)
-		return Price{}, &cause.InGo{Err: err, Remedy: "set Options.Regexp.Instructions, which lifts this limit"}
-	}
-	p.grown = grown
 	perByte := n * n / small.Instructions // at five times the small size, each instruction counts five times
 	return Price{Instructions: own, Budget: l.Budget, PerByte: perByte, CoveredBytes: l.Budget / perByte}, nil
 }
@@ -187,28 +180,41 @@ func (e *Expr) fits(most int) bool {
 
 // PriceEscaped is Price for an expression that is matched against paths. It also returns [Expr.Escaped].
 func (p *Pricer) PriceEscaped(e *Expr) (escaped *Expr, price Price, err error) {
-	escaped, err = e.Escaped()
+	escaped, err = p.derive(e, e.escapedText())
 	if err == nil {
 		price, err = p.Price(escaped, 0)
 	}
 	return escaped, price, err
 }
 
-// roomInQueries is how many times the limit an expression may reach by [Expr.ForQueries]. The limit itself holds for
-// what is written, because stored rules have been checked against that.
+// ForPaths is [Expr.ForPaths] within the budget for loading.
+func (p *Pricer) ForPaths(e *Expr) (*Expr, error) {
+	escaped, err := p.derive(e, e.escapedText())
+	if err != nil {
+		return escaped, err
+	}
+	return e.inEitherCase(escaped)
+}
+
+// roomInQueries is how many times the limit an expression may reach by the escapes of a query. The limit itself
+// holds for what is written, because stored rules have been checked against that.
 const roomInQueries = 16
 
-// PriceForQueries is Price for an expression that is matched against queries. It also returns [Expr.ForQueries].
+// PriceForQueries is Price for an expression that is matched against queries. It also returns the expression
+// that does so; see Expr.queryText.
 func (p *Pricer) PriceForQueries(e *Expr) (spelled *Expr, price Price, err error) {
-	price, err = p.Price(e, 0)
+	price, err = p.price(e, 0)
 	if err != nil {
 		return e, price, err
 	}
-	spelled, err = e.ForQueries()
+	spelled, err = p.derive(e, e.queryText())
 	if err == nil && spelled != e {
-		roomy := Pricer{Limits: p.OrDefaults()}
+		roomy := p.OrDefaults()
 		roomy.Instructions = min(roomy.Instructions, math.MaxInt32/roomInQueries) * roomInQueries
-		price, err = roomy.Price(spelled, 0)
+		price, err = roomy.price(spelled, 0)
+	}
+	if err == nil {
+		err = p.charge(e.text, price.Instructions)
 	}
 	return spelled, price, err
 }

@@ -17,7 +17,7 @@ func (e *Expr) CheckNesting(before, after string) error {
 	if len(e.text) <= safeHeight || height(e.tree) <= safeHeight {
 		return nil
 	}
-	_, err := syntax.Parse(before+Enclose(e.text)+after, syntax.Perl)
+	_, err := ParseTree(before + Enclose(e.text) + after)
 	fault, ok := errors.AsType[*syntax.Error](err)
 	if !ok {
 		return err

@@ -48,7 +48,7 @@ func ParsePCRE(text string) (*Expr, *Error) {
 }
 
 func parse(text string, flags syntax.Flags) (*Expr, error) {
-	tree, err := syntax.Parse(text, flags)
+	tree, err := parseTree(text, flags)
 	if err != nil {
 		return nil, err
 	}

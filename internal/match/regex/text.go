@@ -80,9 +80,10 @@ func tokenLen(s string) int {
 	case '[':
 		return classLen(s)
 	case '{':
-		count, _, ok := strings.Cut(s[1:min(len(s), maxName)], "}")
-		if ok && count != "" && count[0] != ',' && strings.Trim(count, "0123456789,") == "" {
-			return len(count) + len("{}")
+		counts, _, ok := strings.Cut(s[1:min(len(s), maxName)], "}")
+		least, most, _ := strings.Cut(counts, ",")
+		if ok && isCount(least) && (most == "" || isCount(most)) {
+			return len(counts) + len("{}")
 		}
 	case '\\':
 		rest := s[min(len(s), 2):]
@@ -96,21 +97,9 @@ func tokenLen(s string) int {
 	return 1
 }
 
-// classLen returns the length of the class, such as [^]a[:digit:]\]], that s
-// begins with.
-func classLen(s string) int {
-	i := 1
-	if strings.HasPrefix(s, "[^") {
-		i++
-	}
-	for first := i; i < len(s) && (i == first || s[i] != ']'); i++ {
-		if s[i] == '\\' {
-			i++
-		} else if name, ok := strings.CutPrefix(s[i:min(len(s), i+maxName)], "[:"); ok && strings.Contains(name, ":]") {
-			i += strings.Index(name, ":]") + len("[::")
-		}
-	}
-	return min(i+1, len(s))
+// isCount reports whether s can stand in a counted repeat. With anything else, such as 01, the braces are literal.
+func isCount(s string) bool {
+	return s == "0" || s != "" && s[0] != '0' && strings.Trim(s, "0123456789") == ""
 }
 
 func isQuantifier(token string) bool {

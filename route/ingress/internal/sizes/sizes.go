@@ -1,6 +1,6 @@
 // Package sizes keeps the regular expressions of entries smaller than packages rewrite and route do by
-// default. Those bound the counted repeats of a whole program or table. But each entry has its own
-// program, and a table is shared by tenants, one of whom could use up that allowance for the others.
+// default. Those have a budget for loading a whole program or table. But each entry has its own
+// program, and a table is shared by tenants, one of whom could use up that budget for the others.
 package sizes
 
 import (

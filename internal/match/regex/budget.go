@@ -1,0 +1,106 @@
+package regex
+
+// The budget for loading the expressions of one program, list or table.
+//
+// Its unit is the instruction, of which each takes about a microsecond and 300 bytes to load. An expression pays
+// for its instructions, and for the work of parsing it. Package syntax cannot be stopped, so that work is
+// estimated from the text, and charged before it begins.
+
+import (
+	"strings"
+
+	"github.com/readdress/readdress/internal/faults/cause"
+)
+
+// The documentation of rewrite.RegexpLimits and the message in Pricer.charge repeat these numbers.
+const (
+	loadBudget = 650_000
+	// earnedPerByte is added to the budget for each byte of an expression. Ordinary expressions earn more than
+	// they cost, so a list of them can have any length.
+	earnedPerByte = 16
+)
+
+// earn adds the bytes of an expression to the budget. Untrusted ones earn nothing, since the aliases
+// of YAML can repeat text for free.
+func (p *Pricer) earn(text string) {
+	if !p.Untrusted {
+		p.spent -= earnedPerByte * int64(len(text))
+	}
+}
+
+// charge takes cost from the budget, or returns an error that quotes the written expression.
+func (p *Pricer) charge(written string, cost int) error {
+	isLifted := p.Instructions > 0 && !p.Untrusted
+	p.spent += int64(cost)
+	if isLifted || p.spent <= loadBudget {
+		return nil
+	}
+	// A table goes on without the refused route. From here on, it takes the expressions that pay for themselves.
+	p.spent, p.hasRefused = loadBudget, true
+	const tooCostly = "%s is too costly to load, together with the expressions before it: the limit is 650,000 instructions%s; " +
+		`write fewer expressions, or fewer counted repeats such as {1,255}, Unicode classes such as \pL, and groups inside each other`
+	if p.Untrusted {
+		return cause.Unsupportedf(tooCostly, quote(written), "")
+	}
+	err := cause.Unsupportedf(tooCostly, quote(written), ", and 16 more for each of their bytes")
+	return &cause.InGo{Err: err, Remedy: "set Options.Regexp.Instructions, which lifts this limit"}
+}
+
+// The limit on the text of untrusted rules. The documentation of rewrite.Options repeats these numbers.
+const (
+	maxUntrustedText = 1 << 20
+	textOfARule      = 32 // so that rules without text are limited too
+)
+
+var errTooMuchText = cause.Unsupportedf("the rules up to this one are too long: the limit is 1 MiB, in which each rule counts %d bytes "+
+	"more than its text; write fewer or shorter rules", textOfARule)
+
+// CountRule adds up the texts of untrusted rules, and returns an error for the rule that passes their limit.
+func (p *Pricer) CountRule(texts ...string) error {
+	if !p.Untrusted {
+		return nil
+	}
+	p.text += textOfARule
+	for _, text := range texts {
+		p.text += len(text)
+		if p.text > maxUntrustedText { // many texts can share their bytes, and so overflow the sum
+			break
+		}
+	}
+	if p.text <= maxUntrustedText {
+		return nil
+	}
+	p.hasRefused = true
+	return errTooMuchText
+}
+
+// HasRefused reports whether an expression or a rule has exceeded a limit that all of them share. A caller that
+// needs all of them stops then.
+func (p *Pricer) HasRefused() bool { return p.hasRefused }
+
+// Reuse charges for a further use of e, which has been priced before. Only untrusted expressions pay for that.
+// They are compiled once, but can enter the filter of each of thousands of hosts.
+func (p *Pricer) Reuse(e *Expr, price Price) error {
+	if !p.Untrusted {
+		return nil
+	}
+	return p.charge(e.text, price.Instructions)
+}
+
+// bytesPerUnit prices the length of an expression that has grown by its escapes, which can make it a hundred times as long.
+const bytesPerUnit = 4
+
+// derive charges for a text that has been made from that of e, and then parses it.
+func (p *Pricer) derive(e *Expr, text string) (*Expr, error) {
+	matched := text
+	if strings.Contains(text, "%") {
+		matched, _ = eitherCase(text) // which Expr.ForPaths will parse
+	}
+	if written := e.writtenText(); matched != written {
+		err := p.charge(written, len(matched)/bytesPerUnit+parseCost(matched, false))
+		if err != nil {
+			return e, err
+		}
+	}
+	return e.derived(text)
+}

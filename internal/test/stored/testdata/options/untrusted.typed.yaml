@@ -1,0 +1,2 @@
+rewrite:
+- untrusted: true
