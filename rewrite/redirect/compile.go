@@ -200,6 +200,9 @@ func (c *compiler) parse(from Rule) rule {
 	r.host = c.parseHost(r.Host)
 	names := captures{host: r.host}
 	r.path, names.path = c.parseExpression("path", r.Path, ofPath)
+	if r.movesPage() {
+		c.check("path", r.Path, checkNoBareAddress(r.Path))
+	}
 	if len(r.Unless) > 0 {
 		r.unless = c.parseUnless(r.Unless)
 	}
