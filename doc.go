@@ -38,6 +38,7 @@
 //     listed ones through your middleware, such as a login.
 //   - [github.com/readdress/readdress/route/routehttp.NewHandler] serves a set of routes.
 //   - [github.com/readdress/readdress/rewrite/redirect/redirecthttp.Handler] serves a list of redirects.
+//   - [github.com/readdress/readdress/rewrite/redirect/redirectcsv.Parse] reads redirects from a spreadsheet, and serves them.
 //   - [github.com/readdress/readdress/split/splithttp.Handler] shares requests among servers, with failover.
 //     A Pool of that package also keeps their state across reloads.
 //   - [github.com/readdress/readdress/observehttp.Handler] reports each request to an access log or to metrics.

@@ -149,6 +149,12 @@ var importRules = []importRule{
 		fix:    "this adapter only writes the answer of a list: decide in rewrite/redirect",
 	},
 	{
+		pkg:    "rewrite/redirect/redirectcsv/...",
+		module: adapterFoldersAnd("rewrite", "rewrite/redirect/redirectcsv/...", "route", "route/routehttp"),
+		deny:   []string{"log/...", "os/..."},
+		fix:    "a sheet needs only a table, and nothing of the gateway: let the caller open the file and log what Lint returns",
+	},
+	{
 		pkg:    "rewrite/rewritehttp",
 		module: adapterFoldersAnd("rewrite"),
 		fix:    "the net/http adapter knows rewrite and the standard library only",

@@ -1,11 +1,11 @@
-package main
+package redirectcsv
 
 import (
 	"errors"
 	"testing"
 
-	"github.com/readdress/readdress/examples/redirects/internal/sheet"
 	"github.com/readdress/readdress/internal/test/stored"
+	"github.com/readdress/readdress/rewrite/redirect/redirectcsv/internal/sheet"
 )
 
 // The meaning of a file is its rows, each with the answer that a request for its old address gets.

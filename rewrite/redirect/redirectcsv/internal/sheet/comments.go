@@ -13,7 +13,6 @@ package sheet
 
 import (
 	"cmp"
-	"log"
 	"slices"
 	"strings"
 	"unicode"
@@ -74,7 +73,7 @@ func (f *file) setCommentsAside() {
 	}
 }
 
-// settleComments returns the rows of the list, now that its columns are known, and logs how many
+// settleComments returns the rows of the list, now that its columns are known, and says how many
 // lines are comments. likely has the lines that were set aside.
 func (s sheet) settleComments(likely []row, c columns) (list []row) {
 	all := slices.Concat(s.list, likely)
@@ -88,9 +87,9 @@ func (s sheet) settleComments(likely []row, c columns) (list []row) {
 		}
 	}
 	if len(skipped) == 1 {
-		log.Printf("skipped 1 line as a comment: line %d", skipped[0])
+		s.warnings.Addf("skipped 1 line as a comment: line %d", skipped[0])
 	} else if len(skipped) > 1 {
-		log.Printf("skipped %d lines as comments, beginning with line %d", len(skipped), skipped[0])
+		s.warnings.Addf("skipped %d lines as comments, beginning with line %d", len(skipped), skipped[0])
 	}
 	return list
 }

@@ -3,7 +3,6 @@ package sheet
 // This file finds the header, and reads the names of the columns.
 
 import (
-	"log"
 	"regexp"
 	"slices"
 	"strings"
@@ -131,10 +130,16 @@ func namesAddress(cell string) bool {
 	return meaningOf(cell) == oldAddress || meaningOf(cell) == newAddress
 }
 
-// isNamed reports whether r can be a header that names the old or the new address.
-func (r row) isNamed() bool {
-	return r.count(isFilled) >= 2 && r.count(IsAddress) == 0 && r.count(namesAddress) > 0
+// countNames returns how many cells name the old or the new address, or 0 if r cannot be a header.
+func (r row) countNames() int {
+	if r.count(isFilled) < 2 || r.count(IsAddress) > 0 {
+		return 0
+	}
+	return r.count(namesAddress)
 }
+
+// isNamed reports whether r can be a header that names the old or the new address.
+func (r row) isNamed() bool { return r.names > 0 }
 
 // isSlug reports whether a cell is like "old-page" or "page2", which may be a name or a path.
 func isSlug(cell string) bool {
@@ -151,15 +156,16 @@ func namedHeader(rows []row) int {
 		case !r.isNamed():
 		case found < 0, len(above) < len(rows):
 			found = i
-		case r.count(isSlug) == 0 && r.count(namesAddress) >= rows[found].count(namesAddress):
+		case r.count(isSlug) == 0 && r.names >= rows[found].names:
 			found = i
 		}
 	}
 	return found
 }
 
-// logDoubtfulHeader warns if the header, which is one of rows, may be a redirect without its slashes.
-func logDoubtfulHeader(header row, rows []row) {
+// warnOfDoubtfulHeader warns if the header, which is one of rows, may be a redirect without its slashes.
+func (s sheet) warnOfDoubtfulHeader(rows []row) {
+	header := s.header
 	hasRival := slices.ContainsFunc(preamble(rows), func(r row) bool { return r.line < header.line && r.isNamed() })
 	hasList := slices.ContainsFunc(rows, row.isComplete)
 	cell, isDoubtful := header.cell(0), hasRival && !hasList
@@ -168,7 +174,7 @@ func logDoubtfulHeader(header row, rows []row) {
 		isDoubtful = hasRival || !hasList || strings.ContainsAny(cell, "0123456789")
 	}
 	if isDoubtful {
-		log.Printf("line %d: this is taken for the header: if %q is an address, it lacks its leading slash", header.line, cell)
+		s.warnings.Addf("line %d: this is taken for the header: if %.128q is an address, it lacks its leading slash", header.line, cell)
 	}
 }
 

@@ -1,4 +1,4 @@
-package main
+package redirectcsv
 
 // Files as people and spreadsheets save them.
 
@@ -6,7 +6,6 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
-	"log"
 	"net/http/httptest"
 	"strings"
 	"testing"
@@ -15,25 +14,22 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/readdress/readdress/examples/redirects/internal/sheet"
-	"github.com/readdress/readdress/route"
+	"github.com/readdress/readdress/rewrite/redirect/redirectcsv/internal/sheet"
 )
 
-func read(data []byte) ([]route.Route[redirect], []error) { return newRoutes(sheet.Read(data)) }
-
-// load returns a function that gives the answer to a request, and what was logged.
-func load(t *testing.T, file string) (ask func(target string) string, logged string) {
+// load returns a function that gives the answer to a request, and the text of Lint.
+func load(t *testing.T, file string) (ask func(target string) string, warnings string) {
 	t.Helper()
-	var output strings.Builder
-	defer log.SetOutput(log.Writer())
-	log.SetOutput(&output)
-	table, err := build(read([]byte(file)))
+	list, err := Parse([]byte(file))
 	require.NoError(t, err, file)
+	if err := list.Lint(); err != nil {
+		warnings = err.Error()
+	}
 	return func(target string) string {
 		w := httptest.NewRecorder()
-		handler(table)(w, httptest.NewRequest("GET", target, nil))
+		list.Handler(nil).ServeHTTP(w, httptest.NewRequest("GET", target, nil))
 		return strings.TrimSpace(fmt.Sprint(w.Code, " ", w.Header().Get("Location")))
-	}, output.String()
+	}, warnings
 }
 
 func TestHeaders(t *testing.T) {
@@ -44,19 +40,19 @@ func TestHeaders(t *testing.T) {
 		{"Old location", "New location"}, {"URL", "New URL"}, {"Old URL", "Redirect URL"}, {"URL to redirect", "Destination"},
 	} {
 		for _, file := range []string{names[0] + "," + names[1] + "\n/old,/new", names[1] + "," + names[0] + "\n/new,/old"} {
-			ask, logged := load(t, file)
+			ask, warnings := load(t, file)
 			assert.Equal(t, "301 /new", ask("/old"), file)
 			assert.Equal(t, "404", ask("/new"), file)
-			assert.Empty(t, logged, file)
+			assert.Empty(t, warnings, file)
 		}
 	}
 }
 
 func TestUnknownHeadersKeepTheOrder(t *testing.T) {
 	for _, header := range []string{"a,b", "von,nach", "url,redirect", "location,redirect", "URL to redirect,where", "status,url", "status,HTTP status", "new owner,old title", "old target,new source"} {
-		ask, logged := load(t, header+"\n/old,/new")
+		ask, warnings := load(t, header+"\n/old,/new")
 		assert.Equal(t, "301 /new", ask("/old"), header)
-		assert.Contains(t, logged, "line 1: the header is not recognised", header)
+		assert.Contains(t, warnings, "line 1: the header is not recognised", header)
 	}
 }
 
@@ -66,10 +62,10 @@ func TestOneNameDoesNotTurnTheColumns(t *testing.T) {
 		"target,destination", "from,from", "source,original",
 	} {
 		for _, file := range []string{header + "\n/old,/new", "id," + header + ",status\n7,/old,/new,301"} {
-			ask, logged := load(t, file)
+			ask, warnings := load(t, file)
 			assert.Equal(t, "301 /new", ask("/old"), file)
 			assert.Equal(t, "404", ask("/new"), file)
-			assert.Contains(t, logged, "line 1: the header is not followed", file)
+			assert.Contains(t, warnings, "line 1: the header is not followed", file)
 		}
 	}
 }
@@ -89,10 +85,10 @@ func TestOneNameTurnsTheColumnsIfTheCellsAgree(t *testing.T) {
 
 func TestCellsDoNotOverruleTheOtherName(t *testing.T) {
 	for _, header := range []string{"Target URL,Redirect", "Destination,Redirect path", "URL,Source", "Link,Original"} {
-		ask, logged := load(t, header+"\nhttp://example.com/old,/new")
+		ask, warnings := load(t, header+"\nhttp://example.com/old,/new")
 		assert.Equal(t, "301 /new", ask("/old"), header)
 		assert.Equal(t, "404", ask("/new"), header)
-		assert.Contains(t, logged, "line 1: the header is not followed", header)
+		assert.Contains(t, warnings, "line 1: the header is not followed", header)
 	}
 }
 
@@ -103,9 +99,9 @@ func TestAPlainNameAndTheCellsOverruleAVagueName(t *testing.T) {
 	}
 }
 
-func TestCellsThatDecideAreLogged(t *testing.T) {
-	_, logged := load(t, "Destination URL,Short link\nhttps://a.example/new,/old")
-	assert.Contains(t, logged, `warning: line 1: the header is unclear, so the old address is taken from column 2 ("Short link")`)
+func TestCellsThatDecideAreReported(t *testing.T) {
+	_, warnings := load(t, "Destination URL,Short link\nhttps://a.example/new,/old")
+	assert.Contains(t, warnings, `warning: line 1: the header is unclear, so the old address is taken from column 2 ("Short link")`)
 }
 
 func TestAddressesWithoutTheirSchemeAreQuoted(t *testing.T) {
@@ -115,7 +111,7 @@ func TestAddressesWithoutTheirSchemeAreQuoted(t *testing.T) {
 		"source,target\ndocs.example/old,/new":              `line 2: "docs.example/old" is not an address: it needs a scheme`,
 		"docs.example,https://www.example,301":              `line 1: "docs.example" is not an address: it has no leading slash and no scheme`,
 	} {
-		_, err := build(read([]byte(file)))
+		_, err := Parse([]byte(file))
 		assert.ErrorContains(t, err, want, file)
 	}
 	ask, _ := load(t, "docs.example/referrer,/old,410")
@@ -150,13 +146,13 @@ func TestComments(t *testing.T) {
 		"#2026/17;/old;/new":                      0,
 		"ticket,URL,Target\n#2026/17,/old,/new":   0,
 	} {
-		ask, logged := load(t, file)
+		ask, warnings := load(t, file)
 		assert.Equal(t, "301 /new", ask("/old"), file)
 		assert.Equal(t, "404", ask("/new"), file)
 		if comments == 0 {
-			assert.Empty(t, logged, file)
+			assert.Empty(t, warnings, file)
 		} else {
-			assert.Contains(t, logged, fmt.Sprintf("skipped %d line", comments), file)
+			assert.Contains(t, warnings, fmt.Sprintf("skipped %d line", comments), file)
 		}
 	}
 	for _, file := range []string{"clicks,from,to,status\n7,/x,/y,\n#N/A,/old,,410", "7,/x,/y\n#N/A,/old,,410", "to,from,status\n/y,/x,\n#N/A,/old,410"} {
@@ -173,12 +169,12 @@ func TestAddressesWithoutTheirSlashAreQuoted(t *testing.T) {
 		"old-path-1,new-path-1\nold-path-2,new-path-2":  `line 2: "old-path-2"`,
 		"old_path_or_query,new_path\nold-page,new-page": `line 2: "old-page"`,
 	} {
-		_, err := build(read([]byte(file)))
+		_, err := Parse([]byte(file))
 		assert.ErrorContains(t, err, want+" is not an address: it has no leading slash", file)
 	}
 	for _, file := range []string{"old-page,new-page", "from,to\nold-page,new-page\n/a,/b"} {
-		_, logged := load(t, file)
-		assert.Contains(t, logged, `if "old-page" is an address, it lacks its leading slash`, file)
+		_, warnings := load(t, file)
+		assert.Contains(t, warnings, `if "old-page" is an address, it lacks its leading slash`, file)
 	}
 }
 
@@ -205,9 +201,9 @@ func TestFormsOfAFile(t *testing.T) {
 		"from;to;note\n/old;/new;see /x,/y", "from,to,type\n/old,/new,page", "from,to,status\n/old,/new",
 		"from,to,note\n/old,/new,\"moved,\nand/or renamed\"", "/old,/new\n/a\u200Cb,/c",
 	} {
-		ask, logged := load(t, file)
+		ask, warnings := load(t, file)
 		assert.Equal(t, "301 /new", ask("/old"), file)
-		assert.Empty(t, logged, file)
+		assert.Empty(t, warnings, file)
 	}
 }
 
@@ -225,10 +221,10 @@ func TestFurtherColumnsWithAddresses(t *testing.T) {
 		"Source,URL,Target\n/old,/x,/new":       `column 2 ("URL") has addresses too`,
 		"Current URL,Page,Target\n/x,/old,/new": `the old one is taken from column 2 ("Page")`,
 	} {
-		ask, logged := load(t, file)
+		ask, warnings := load(t, file)
 		assert.Equal(t, "301 /new", ask("/old"), file)
-		assert.Contains(t, logged, want, file)
-		assert.Equal(t, want == "", logged == "", file)
+		assert.Contains(t, warnings, want, file)
+		assert.Equal(t, want == "", warnings == "", file)
 	}
 }
 
@@ -268,7 +264,6 @@ func TestStatuses(t *testing.T) {
 	}
 }
 
-// The README states this limit, which follows from skipping the titles above a header.
 func TestStatusesInWords(t *testing.T) {
 	for file, want := range map[string]string{
 		"from;to;type\n/old;/new;PERMANENT\n/sale;/offers;TEMPORARY":                      "307",
@@ -285,20 +280,21 @@ func TestStatusesInWords(t *testing.T) {
 		assert.Equal(t, "301 /new", ask("/old"), file)
 		assert.Equal(t, want+" /offers", ask("/sale"), file)
 	}
-	_, err := build(read([]byte("from,to,type\n/old,/new,permanent\n/sale,/offers,proxy")))
+	_, err := Parse([]byte("from,to,type\n/old,/new,permanent\n/sale,/offers,proxy"))
 	assert.ErrorContains(t, err, "line 3")
 }
 
+// The package's documentation states this limit, which follows from skipping the titles above a header.
 func TestLaterHeaderDecidesTheOrder(t *testing.T) {
 	for row, warns := range map[string]bool{"new-page,old-page": true, "new,old": false} {
-		ask, logged := load(t, "from,to\n"+row+"\n/a,/b")
+		ask, warnings := load(t, "from,to\n"+row+"\n/a,/b")
 		assert.Equal(t, "301 /a", ask("/b"), row)
-		assert.Equal(t, warns, strings.Contains(logged, "taken for the header"), row)
+		assert.Equal(t, warns, strings.Contains(warnings, "taken for the header"), row)
 	}
 }
 
 func TestWarnings(t *testing.T) {
-	for file, want := range map[string]struct{ answer, logged string }{
+	for file, want := range map[string]struct{ answer, warnings string }{
 		"":                            {"404", "no rows"},
 		"\uFEFF\n,\n":                 {"404", "no rows"},
 		"from,to\nold,new":            {"404", `line 2: this is taken for the header: if "old" is an address`},
@@ -313,28 +309,28 @@ func TestWarnings(t *testing.T) {
 		"from,to,permanent\n/a,/b,false":          {"301 /b", `line 1: the column "permanent" is not read`},
 		"/a\u200B,/a":                             {"404", `line 1: an address has the invisible character "\u200b": remove it, or write %E2%80%8B`},
 	} {
-		ask, logged := load(t, file)
+		ask, warnings := load(t, file)
 		assert.Equal(t, want.answer, ask("/a"), file)
-		assert.Contains(t, logged, want.logged, file)
+		assert.Contains(t, warnings, want.warnings, file)
 	}
 }
 
 func TestANoteOfLintIsNotCalledAPattern(t *testing.T) {
-	ask, logged := load(t, "/a?true=*,/b\n\"/c,/d\",/e\n\"/f;\",/g")
+	ask, warnings := load(t, "/a?true=*,/b\n\"/c,/d\",/e\n\"/f;\",/g")
 	assert.Equal(t, "301 /b", ask("/a?true=*"))
-	assert.Contains(t, logged, `line 2: "/c,/d" is one path`)
-	assert.Contains(t, logged, `line 3: "/f;" ends in`)
-	assert.NotContains(t, logged, "pattern")
+	assert.Contains(t, warnings, `line 2: "/c,/d" is one path`)
+	assert.Contains(t, warnings, `line 3: "/f;" ends in`)
+	assert.NotContains(t, warnings, "pattern")
 }
 
 func TestASeparateAccentIsNamedAndKept(t *testing.T) {
-	ask, logged := load(t, "/cafe\u0301,/b")
-	assert.Contains(t, logged, `line 1: an address has the accent "\u0301" apart from its letter`)
+	ask, warnings := load(t, "/cafe\u0301,/b")
+	assert.Contains(t, warnings, `line 1: an address has the accent "\u0301" apart from its letter`)
 	assert.Equal(t, "301 /b", ask("/cafe%CC%81"))
 	assert.Equal(t, "404", ask("/caf%C3%A9"))
 
-	_, logged = load(t, "/cafe%CC%81,/b\n/caf\u00E9,/b\n/\u0E14\u0E35,/b")
-	assert.NotContains(t, logged, "accent")
+	_, warnings = load(t, "/cafe%CC%81,/b\n/caf\u00E9,/b\n/\u0E14\u0E35,/b")
+	assert.NotContains(t, warnings, "accent")
 }
 
 func TestFaultyFiles(t *testing.T) {
@@ -363,7 +359,7 @@ func TestFaultyFiles(t *testing.T) {
 		"to;from;status\n/b;/a;307\n/a;/b;302":  "line 3: the redirects from here never end",
 		"http://h:8080/a,http://h:8080/a?again": "line 1: the redirects from here never end",
 	} {
-		_, err := build(read([]byte(file)))
+		_, err := Parse([]byte(file))
 		assert.ErrorContains(t, err, want, file)
 	}
 }
@@ -382,7 +378,7 @@ func TestALongLoop(t *testing.T) {
 	for i := range 20_000 {
 		fmt.Fprintf(&file, "/%d,/%d\n", i, (i+1)%20_000)
 	}
-	_, err := build(read([]byte(file.String())))
+	_, err := Parse([]byte(file.String()))
 	require.ErrorContains(t, err, "line 1: the redirects from here never end")
 	assert.Less(t, strings.Count(err.Error(), "\n"), 10)
 }

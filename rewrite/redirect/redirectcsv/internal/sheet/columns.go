@@ -5,12 +5,11 @@ package sheet
 // Sheets come from people and from other tools, so the header may be missing or unclear. A name either "means"
 // one address, as "Old URL" does, or only "suggests" it, as "URL" does (see header.go). Browsers remember a
 // redirect that leads the wrong way, so the old address is taken to come first unless the header clearly says
-// the reverse. The README of this example has the same rules for users.
+// the reverse. The documentation of package redirectcsv has the same rules for users.
 
 import (
 	"cmp"
 	"fmt"
-	"log"
 	"regexp"
 	"slices"
 	"strings"
@@ -50,8 +49,9 @@ func isGone(cell string) bool { return isStatus(cell) && strings.HasPrefix(cell,
 
 // A sheet is the list of rows with its header, which is the zero row if there is none.
 type sheet struct {
-	header row
-	list   []row
+	header   row
+	list     []row
+	warnings *Findings
 }
 
 // columns chooses the columns by the header as far as it is understood, and otherwise by the cells.
@@ -63,7 +63,7 @@ func (s sheet) columns() (c columns, err error) {
 	}
 	further := s.addressesBeside(c.from, c.to)
 	if s.isInDoubt(c.from, oldAddress, further) || s.isInDoubt(c.to, newAddress, further) {
-		log.Printf("%s has addresses too, but the old one is taken from %s and the new one from %s: call the right columns from and to",
+		s.warnings.Addf("%s has addresses too, but the old one is taken from %s and the new one from %s: call the right columns from and to",
 			s.describe(further[0]), s.describe(c.from), s.describe(c.to))
 	}
 	c.width = s.width()
@@ -80,7 +80,7 @@ func (s sheet) columns() (c columns, err error) {
 	} else if c.to == none {
 		c.to = s.faultyAddresses(c)
 	}
-	s.logPermanence(c)
+	s.warnOfPermanence(c)
 	return c, nil
 }
 
@@ -95,11 +95,11 @@ func (s sheet) addressColumns() (from, to int, isRecognised bool, err error) {
 	case err != nil && len(withAddresses) > 2: // two names mean the same, and the order cannot decide either
 		return none, none, true, err
 	case err != nil:
-		s.logOrder("is not followed, because two columns have names for the same address")
+		s.warnOfOrder("is not followed, because two columns have names for the same address")
 		from, to = s.inOrder()
 		return from, to, true, nil
 	case from == none && to == none:
-		s.logOrder("is not recognised")
+		s.warnOfOrder("is not recognised")
 		from, to = s.inOrder()
 		return from, to, false, nil
 	case from == none:
@@ -115,10 +115,10 @@ func (s sheet) addressColumns() (from, to int, isRecognised bool, err error) {
 	switch {
 	case !oldComesSecond || namesAgree: // as in "New URL,URL", where each name means or suggests its address
 	case !namesConflict(fromName, toName) && s.leadsFromPathsToURLs(from, to): // as in "Destination URL,Short link"
-		log.Printf("warning: line %d: the header is unclear, so the old address is taken from %s, "+
+		s.warnings.Addf("warning: line %d: the header is unclear, so the old address is taken from %s, "+
 			"because it has paths and %s has full URLs: write from and to", s.header.line, s.describe(from), s.describe(to))
 	default: // as in "Target URL,Redirect", where both names point to the new address
-		s.logOrder("is not followed, because only one of its names puts the new address first")
+		s.warnOfOrder("is not followed, because only one of its names puts the new address first")
 		from, to = to, from
 	}
 	return from, to, true, nil
@@ -149,10 +149,10 @@ func (s sheet) faultyAddresses(c columns) int {
 	return none
 }
 
-// logOrder says why the header, if there is one, does not decide on the order of the columns.
-func (s sheet) logOrder(why string) {
+// warnOfOrder says why the header, if there is one, does not decide on the order of the columns.
+func (s sheet) warnOfOrder(why string) {
 	if s.header.line != 0 {
-		log.Printf("line %d: the header %s, so the old address is taken to come first: write from and to", s.header.line, why)
+		s.warnings.Addf("line %d: the header %s, so the old address is taken to come first: write from and to", s.header.line, why)
 	}
 }
 
@@ -179,7 +179,7 @@ func (s sheet) named(m meaning, fits func(cell string) bool, taken ...int) (int,
 	case 1:
 		return used[0], nil
 	}
-	return none, fmt.Errorf("line %d: the columns %q and %q both name the %s: rename one",
+	return none, fmt.Errorf("line %d: the columns %.128q and %.128q both name the %s: rename one",
 		s.header.line, s.header.cell(used[0]), s.header.cell(used[1]), m)
 }
 
@@ -242,17 +242,18 @@ func (s sheet) likeliest(m meaning, candidates []int) int {
 }
 
 // isInDoubt reports whether, by the header, the address m (old or new) may be in one of the further columns
-// instead of the chosen column. The first case whose function returns m decides.
+// instead of the chosen column. The first case that equals m decides.
 func (s sheet) isInDoubt(column int, m meaning, further []int) bool {
 	name := s.header.cell(column)
+	meant, suggested := meaningOf(name), suggestedBy(name)
 	return slices.ContainsFunc(further, func(other int) bool {
 		rival := s.header.cell(other)
 		switch m {
 		case suggestedBy(rival): // the chosen "Source" may be the page with the link, and the rival "URL" the old address
 			return true
-		case meaningOf(name): // the chosen column is clearly named
+		case meant: // the chosen column is clearly named
 			return false
-		case suggestedBy(name): // "Page" is no clearer than a rival with a noun, as "Current URL", except "Linked from"
+		case suggested: // "Page" is no clearer than a rival with a noun, as "Current URL", except "Linked from"
 			return nouns.MatchString(strings.ToLower(rival)) && !referrer.MatchString(rival)
 		}
 		return true
@@ -268,7 +269,7 @@ func (s sheet) describe(column int) string {
 	if name == "" {
 		return fmt.Sprintf("column %d", column+1)
 	}
-	return fmt.Sprintf("column %d (%q)", column+1, name)
+	return fmt.Sprintf("column %d (%.128q)", column+1, name)
 }
 
 // guessStatus returns a column that is not called status but plainly has statuses, or none. If the header is
@@ -285,7 +286,7 @@ func (s sheet) guessStatus(isRecognised bool) int {
 		case name == "" || !isRecognised:
 			return column
 		default:
-			log.Printf("line %d: the column %q is not read: if it has the status, call it status", s.header.line, name)
+			s.warnings.Addf("line %d: the column %.128q is not read: if it has the status, call it status", s.header.line, name)
 		}
 	}
 	return none
@@ -306,11 +307,11 @@ func (s sheet) wordColumn() int {
 // permanence matches the name of a column that says yes or no in place of a status.
 var permanence = regexp.MustCompile(`(?i)^(?:is.?)?(?:permanent|temporary)(?:.?redirect)?\??$`)
 
-// logPermanence warns of such a column. It is not followed, because its "false" may mean 302 or 307.
-func (s sheet) logPermanence(c columns) {
+// warnOfPermanence warns of such a column. It is not followed, because its "false" may mean 302 or 307.
+func (s sheet) warnOfPermanence(c columns) {
 	for column, name := range s.header.cells {
 		if !c.isRead(column) && permanence.MatchString(name) {
-			log.Printf("line %d: the column %q is not read: for a temporary redirect, write 302 or 307 in a column status", s.header.line, name)
+			s.warnings.Addf("line %d: the column %.128q is not read: for a temporary redirect, write 302 or 307 in a column status", s.header.line, name)
 		}
 	}
 }

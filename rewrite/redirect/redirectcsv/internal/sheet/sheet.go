@@ -1,10 +1,8 @@
 // Package sheet reads a list of redirects from CSV, as people and spreadsheets save it. It finds
-// the separator, the header and the columns, and logs what it has had to guess.
+// the separator, the header and the columns, and warns of what it has had to guess.
 package sheet
 
 import (
-	"fmt"
-	"log"
 	"regexp"
 	"slices"
 	"strings"
@@ -14,6 +12,7 @@ import (
 type List struct {
 	Rows     []Row
 	From, To string // the columns with the old and the new addresses, such as: column 1 ("Old URL")
+	Warnings Findings
 }
 
 // A Row has the cells of one redirect. A cell that it lacks is empty.
@@ -25,16 +24,16 @@ type Row struct {
 }
 
 // Read returns the rows that it can read, and the faults of the others.
-func Read(data []byte) (list List, faults []error) {
+func Read(data []byte) (list List, faults Findings) {
 	f := readFile(data)
+	s := sheet{warnings: &list.Warnings}
 	for _, r := range slices.Concat(f.rows, f.comments) {
 		if r.hidesRow {
-			log.Printf("line %d: a quoted cell goes on in the lines below, which are not read as rows: if they are rows, remove the quotes", r.line)
+			s.warnings.Addf("line %d: a quoted cell goes on in the lines below, which are not read as rows: if they are rows, remove the quotes", r.line)
 		}
 	}
-	var s sheet
 	s.header, s.list = cutHeader(f.rows)
-	logDoubtfulHeader(s.header, f.rows)
+	s.warnOfDoubtfulHeader(f.rows)
 	c, err := s.columns()
 	if err != nil {
 		return List{}, append(f.faults, err)
@@ -57,7 +56,7 @@ var narrowing = regexp.MustCompile(`^(?:from|old|source|src|origin|original|requ
 var switchedOff = regexp.MustCompile(`(?i)^(?:(?:enabled?|active) (?:false|no?|0|off)|(?:disabled?|inactive) (?:true|y|yes|1|on))$`)
 
 // checkNarrowing reports such columns. Skipping one would redirect clients for whom a row is not meant.
-func (s sheet) checkNarrowing(c columns) (faults []error) {
+func (s sheet) checkNarrowing(c columns) (faults Findings) {
 	for column, name := range s.header.cells {
 		match := narrowing.FindStringSubmatch(gap.ReplaceAllString(strings.ToLower(name), ""))
 		if match == nil || c.isRead(column) {
@@ -65,14 +64,16 @@ func (s sheet) checkNarrowing(c columns) (faults []error) {
 		}
 		narrows := func(r row) bool {
 			cell := r.cell(column)
-			return strings.Contains(cell, "=") || !strings.EqualFold(cell, s.list[0].cell(column)) || switchedOff.MatchString(match[1]+" "+cell)
+			isOff := cell != "" && switchedOff.MatchString(match[1]+" "+cell)
+			return isOff || strings.Contains(cell, "=") || !strings.EqualFold(cell, s.list[0].cell(column))
 		}
 		isNotInAddress := func(r row) bool {
-			return match[1] != "" || !strings.Contains(strings.ToLower(r.cell(c.from)), strings.ToLower(r.cell(column)))
+			cell := r.cell(column)
+			return match[1] != "" || cell != "" && !strings.Contains(strings.ToLower(r.cell(c.from)), strings.ToLower(cell))
 		}
 		if slices.ContainsFunc(s.list, narrows) && slices.ContainsFunc(s.list, isNotInAddress) {
-			faults = append(faults, fmt.Errorf("line %d: the column %q seems to limit its rows, but is not read: "+
-				"delete the rows that are not in force, move any host or query into its old address, and then remove the column", s.header.line, name))
+			faults.Addf("line %d: the column %.128q seems to limit its rows, but is not read: "+
+				"delete the rows that are not in force, move any host or query into its old address, and then remove the column", s.header.line, name)
 		}
 	}
 	return faults

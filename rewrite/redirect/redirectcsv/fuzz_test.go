@@ -1,17 +1,14 @@
-package main
+package redirectcsv
 
 import (
 	"bytes"
 	"encoding/csv"
-	"io"
-	"log"
 	"strings"
 	"testing"
-	"unicode/utf8"
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/readdress/readdress/examples/redirects/internal/sheet"
+	"github.com/readdress/readdress/rewrite/redirect/redirectcsv/internal/sheet"
 )
 
 // saved returns rows as a spreadsheet saves them. The bits of style choose among the ways to do that.
@@ -52,17 +49,12 @@ func FuzzRead(f *testing.F) {
 	} {
 		f.Add([]byte(file), byte(5*i))
 	}
-	output := log.Writer()
-	f.Cleanup(func() { log.SetOutput(output) })
-	log.SetOutput(io.Discard)
-
 	f.Fuzz(func(t *testing.T, file []byte, style byte) {
-		list, faults := sheet.Read(file)
-		_, err := build(newRoutes(list, faults))
+		_, err := Parse(file)
 		if err != nil {
 			return
 		}
-		require.True(t, utf8.Valid(file))
+		list, _ := sheet.Read(file)
 		rows := cellsOf(list)
 		for _, r := range rows {
 			if strings.Contains(r.From+r.To, "\r") {
@@ -70,7 +62,7 @@ func FuzzRead(f *testing.F) {
 			}
 		}
 		again := saved(t, rows, style)
-		list, faults = sheet.Read(again)
+		list, faults := sheet.Read(again)
 		require.Empty(t, faults, "%q", again)
 		require.Equal(t, rows, cellsOf(list), "%q", again)
 	})

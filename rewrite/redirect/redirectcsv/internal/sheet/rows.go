@@ -3,22 +3,27 @@ package sheet
 // This file splits the text into rows and cells.
 
 import (
-	"bytes"
 	"encoding/csv"
 	"errors"
-	"fmt"
 	"io"
 	"regexp"
 	"slices"
 	"strings"
 	"unicode"
+	"unicode/utf8"
+
+	"github.com/readdress/readdress/internal/text/textfile"
 )
+
+// maxColumns limits the width of a sheet, because some checks read all rows for each column.
+const maxColumns = 256
 
 // A row has cells without spaces around them, and not all of them are empty.
 type row struct {
 	line  int
 	cells []string
 
+	names    int  // the result of countNames, which is slow and often needed
 	hidesRow bool // a quoted cell goes on in a line with an address
 }
 
@@ -64,22 +69,24 @@ func isURL(cell string) bool {
 type file struct {
 	rows     []row
 	comments []row // as far as that is known before the columns are; a faulty one has no cells
-	faults   []error
+	faults   Findings
 }
 
 // readFile splits data at the separator that makes sense of the most rows. An address can contain
 // any of them, so the comma wins a tie, and wherever it leaves pairs of addresses.
 func readFile(data []byte) (f file) {
-	data, err := inUTF8(data)
-	if err != nil {
-		return file{faults: []error{err}}
+	text := textfile.Decode(data)
+	beginsWithNUL := strings.Contains(text[:min(2, len(text))], "\x00") // as UTF-32 does, and UTF-16 without its mark
+	if beginsWithNUL || !utf8.ValidString(text) {
+		f.faults.Addf("the text is not UTF-8, or has a damaged character: check that the file is complete, and save it as CSV UTF-8")
+		return f
 	}
-	if !bytes.Contains(data, []byte("\n")) {
-		data = bytes.ReplaceAll(data, []byte("\r"), []byte("\n")) // as in Excel's CSV for the Macintosh
+	if !strings.Contains(text, "\n") {
+		text = strings.ReplaceAll(text, "\r", "\n") // as in Excel's CSV for the Macintosh
 	}
 	best := -1
 	for _, separator := range ",;\t" {
-		tried := split(data, separator)
+		tried := split(text, separator)
 		if separator == ',' && isPairs(tried.rows) {
 			return tried
 		}
@@ -120,8 +127,8 @@ var addressBelow = regexp.MustCompile(`(?i)\n(?:.*[,;\t])? *(?:/|https?://)`)
 // labelled matches a line such as "#12,/old,/new", whose faults count although it begins as a comment.
 var labelled = regexp.MustCompile(`(?i)^#[^/]*[,;\t] *"?(?:/|https?://)`)
 
-func split(data []byte, separator rune) (f file) {
-	reader := csv.NewReader(bytes.NewReader(data))
+func split(text string, separator rune) (f file) {
+	reader := csv.NewReader(strings.NewReader(text))
 	reader.Comma, reader.FieldsPerRecord = separator, -1
 	reader.TrimLeadingSpace = separator != '\t' // it would skip empty cells
 	for {
@@ -132,23 +139,33 @@ func split(data []byte, separator rune) (f file) {
 			return f
 		}
 		if fault, ok := errors.AsType[*csv.ParseError](err); ok {
-			text := bytes.TrimSpace(data[start:reader.InputOffset()])
-			isOneLine := !bytes.Contains(text, []byte("\n"))
-			isComment := isOneLine && bytes.HasPrefix(text, []byte("#")) && !labelled.Match(text)
+			record := strings.TrimSpace(text[start:reader.InputOffset()])
+			isOneLine := !strings.Contains(record, "\n")
+			isComment := isOneLine && strings.HasPrefix(record, "#") && !labelled.MatchString(record)
 			if isComment {
 				f.comments = append(f.comments, row{line: fault.StartLine})
 			} else {
-				f.faults = append(f.faults, fmt.Errorf("%w: put the whole cell in quotes, and double each quote within it", err))
+				f.faults.Addf("%w: put the whole cell in quotes, and double each quote within it", err)
 			}
 			continue
 		}
-		hidesRow := slices.ContainsFunc(cells, addressBelow.MatchString)
-		for i, cell := range cells {
-			cells[i] = strings.TrimSpace(cell)
-		}
-		if slices.ContainsFunc(cells, isFilled) {
-			line, _ := reader.FieldPos(0)
-			f.rows = append(f.rows, row{line, cells, hidesRow})
-		}
+		line, _ := reader.FieldPos(0)
+		f.add(line, cells)
+	}
+}
+
+// add adds a row unless it is empty. Empty cells at its end do not count as columns, since a spreadsheet may save thousands.
+func (f *file) add(line int, cells []string) {
+	r := row{line: line, cells: cells[:min(len(cells), maxColumns)], hidesRow: slices.ContainsFunc(cells, addressBelow.MatchString)}
+	for i, cell := range cells {
+		cells[i] = strings.TrimSpace(cell)
+	}
+	if slices.ContainsFunc(cells[len(r.cells):], isFilled) {
+		f.faults.Addf("line %d: the row has more than %d columns: keep only those with the addresses and the status, "+
+			"and give each redirect a line of its own", line, maxColumns)
+	}
+	if slices.ContainsFunc(r.cells, isFilled) {
+		r.names = r.countNames()
+		f.rows = append(f.rows, r)
 	}
 }

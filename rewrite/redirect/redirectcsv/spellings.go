@@ -1,4 +1,4 @@
-package main
+package redirectcsv
 
 // Clients differ in the punctuation that they escape, so a row for /a(1) also needs a route for /a%281%29.
 
@@ -34,9 +34,9 @@ func newSpeller(escaped string) *strings.Replacer {
 	return strings.NewReplacer(pairs...)
 }
 
-// withSpellings adds a route for each other spelling of a row's path. It leaves out those that the file has
-// as an old or a new address, so that a row can correct one spelling to another without a loop.
-func withSpellings(rows []route.Route[redirect]) []route.Route[redirect] {
+// withSpellings returns rows, followed by a route for each other spelling of their paths. It leaves out those that
+// the file has as an old or a new address, so that a row can correct one spelling to another without a loop.
+func withSpellings(rows []rowRoute) []rowRoute {
 	owners := make(map[string]string) // for each path with a route or a page, the spelling of its row
 	for _, r := range rows {
 		owners[canonicalPath(r.Value.from)] = ""
@@ -53,7 +53,7 @@ func withSpellings(rows []route.Route[redirect]) []route.Route[redirect] {
 				continue
 			}
 			owners[path] = own
-			r.Pattern.Path, r.Value.isAlias = path, true
+			r.Pattern.Path = path
 			routes = append(routes, r)
 		}
 	}
