@@ -42,9 +42,14 @@
 // The default is 301 for GET and HEAD, and 308 for other methods, so that a POST keeps its body. A column
 // "status" can say 301, 302, 307 or 308, or 410 for a page that is gone and needs no new address.
 // In any column that has nothing else, the word "temporary" gives 307, and "permanent" the default.
-// If a row also has a number, that wins.
 //
-// A column with a name such as "code" or "type" can serve as the status too.
+// A column "permanent" says true or false, and false gives 307. It may also have yes and no, y and n, on and off,
+// or 1 and 0. An empty cell gives the default, and any other is refused. A column "temporary" says the opposite.
+// If a row says several things, a number wins, and otherwise whatever says that it is temporary.
+//
+// A column with a name such as "code" or "type" is the status if one of its cells is plainly meant as one.
+// That includes 302.5, Found and R=302, which are then refused. A cell such as SKU-17, or a note
+// such as "Rebrand (301)", makes no column the status.
 //
 // # Columns that limit a row
 //

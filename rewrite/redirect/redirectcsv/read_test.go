@@ -306,7 +306,6 @@ func TestWarnings(t *testing.T) {
 
 		"from,to,note\n/x,/y,\"5 inch\n/a,/b,6\"": {"404", "line 2: a quoted cell goes on"},
 		"1;/x;/y;\"\n2;/a;/b;\"":                  {"404", "line 1: a quoted cell goes on"},
-		"from,to,permanent\n/a,/b,false":          {"301 /b", `line 1: the column "permanent" is not read`},
 		"/a\u200B,/a":                             {"404", `line 1: an address has the invisible character "\u200b": remove it, or write %E2%80%8B`},
 	} {
 		ask, warnings := load(t, file)

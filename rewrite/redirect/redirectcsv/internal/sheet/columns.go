@@ -10,7 +10,6 @@ package sheet
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 )
@@ -21,31 +20,14 @@ const none = -1
 type columns struct {
 	from, to, status int
 	words            int // the one that says temporary or permanent, which may be that of the status
+	flags            []flag
 	width            int // the number of cells that a row should have
 }
 
+// isRead reports whether a column has an address or a status. A flag does not count.
 func (c columns) isRead(column int) bool {
 	return column == c.from || column == c.to || column == c.status || column == c.words
 }
-
-// statusText matches a status as 301, 301.0, "301 Moved Permanently" or "Temporary (302)".
-var statusText = regexp.MustCompile(`^(?:[\pL ]+ \()?([34]\d\d)(?:\)|[.,]0+| [\pL ()-]+)?$`)
-
-func isStatus(cell string) bool { return statusText.MatchString(cell) }
-
-// statusWord matches the words that some tools write in place of a status.
-var statusWord = regexp.MustCompile(`(?i)^(?:moved )?(temp|perm)(?:orary|orarily|anent|anently)?(?: redirect)?$`)
-
-// statusOf returns the status of a row, in which a number wins over a word. That of "permanent" is the default.
-func (c columns) statusOf(r row) string {
-	cell := cmp.Or(r.cell(c.status), r.cell(c.words))
-	if word := statusWord.FindStringSubmatch(cell); word != nil {
-		return map[string]string{"temp": "307"}[strings.ToLower(word[1])]
-	}
-	return statusText.ReplaceAllString(cell, "$1")
-}
-
-func isGone(cell string) bool { return isStatus(cell) && strings.HasPrefix(cell, "410") }
 
 // A sheet is the list of rows with its header, which is the zero row if there is none.
 type sheet struct {
@@ -73,14 +55,14 @@ func (s sheet) columns() (c columns, err error) {
 	}
 	c.words = s.wordColumn()
 	if c.status == none || c.status == c.words && s.count(isStatus)[c.status] == 0 {
-		c.status = s.guessStatus(isRecognised)
+		c.status = s.guessStatus(isRecognised, c.words)
 	}
 	if c.from == none { // only one column has valid addresses
 		c.from = s.faultyAddresses(c)
 	} else if c.to == none {
 		c.to = s.faultyAddresses(c)
 	}
-	s.warnOfPermanence(c)
+	c.flags = s.flagColumns(c)
 	return c, nil
 }
 
@@ -270,50 +252,6 @@ func (s sheet) describe(column int) string {
 		return fmt.Sprintf("column %d", column+1)
 	}
 	return fmt.Sprintf("column %d (%.128q)", column+1, name)
-}
-
-// guessStatus returns a column that is not called status but plainly has statuses, or none. If the header is
-// recognised, a column with a name such as "hits" is not taken, because its 301 may be any number.
-func (s sheet) guessStatus(isRecognised bool) int {
-	statuses := s.count(isStatus)
-	others := s.count(func(cell string) bool { return cell != "" && !isStatus(cell) })
-	for column := range len(statuses) {
-		switch name := s.header.cell(column); {
-		case statuses[column] == 0:
-		case meaningOf(name) == maybeStatus: // such as "code" or "type"
-			return column
-		case others[column] > statuses[column]: // mostly other text; a few such cells would be typing mistakes
-		case name == "" || !isRecognised:
-			return column
-		default:
-			s.warnings.Addf("line %d: the column %.128q is not read: if it has the status, call it status", s.header.line, name)
-		}
-	}
-	return none
-}
-
-// wordColumn returns the first column with a statusWord that has nothing else, or whose name is like "type", or none.
-func (s sheet) wordColumn() int {
-	words, filled := s.count(statusWord.MatchString), s.count(isFilled)
-	for column := range len(words) {
-		m := meaningOf(s.header.cell(column))
-		if words[column] > 0 && (words[column] == filled[column] || m == status || m == maybeStatus) {
-			return column
-		}
-	}
-	return none
-}
-
-// permanence matches the name of a column that says yes or no in place of a status.
-var permanence = regexp.MustCompile(`(?i)^(?:is.?)?(?:permanent|temporary)(?:.?redirect)?\??$`)
-
-// warnOfPermanence warns of such a column. It is not followed, because its "false" may mean 302 or 307.
-func (s sheet) warnOfPermanence(c columns) {
-	for column, name := range s.header.cells {
-		if !c.isRead(column) && permanence.MatchString(name) {
-			s.warnings.Addf("line %d: the column %.128q is not read: for a temporary redirect, write 302 or 307 in a column status", s.header.line, name)
-		}
-	}
 }
 
 // width returns the length of the header, or else that of the shortest row that has a whole redirect.

@@ -48,6 +48,9 @@ func splitWords(name string) []string {
 	return strings.Fields(nouns.ReplaceAllString(name, " $1 "))
 }
 
+// lettersOf returns only the letters of a name, in lower case.
+func lettersOf(name string) string { return gap.ReplaceAllString(strings.ToLower(name), "") }
+
 // meaningOf returns the meaning of the name of a column.
 func meaningOf(name string) meaning {
 	if mayBeAddress(name) || referrer.MatchString(name) {

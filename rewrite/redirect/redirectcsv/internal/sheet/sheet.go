@@ -41,7 +41,12 @@ func Read(data []byte) (list List, faults Findings) {
 	list.From, list.To = s.describe(c.from), s.describe(c.to)
 	s.list = s.settleComments(f.comments, c)
 	for _, r := range s.list {
-		list.Rows = append(list.Rows, Row{r.line, r.cell(c.from), r.cell(c.to), c.statusOf(r), isCut(r, c)})
+		status, err := c.statusOf(r)
+		if err != nil {
+			f.faults.Addf("line %d: %w", r.line, err)
+			continue
+		}
+		list.Rows = append(list.Rows, Row{r.line, r.cell(c.from), r.cell(c.to), status, isCut(r, c)})
 	}
 	return list, append(f.faults, s.checkNarrowing(c)...)
 }
@@ -58,7 +63,7 @@ var switchedOff = regexp.MustCompile(`(?i)^(?:(?:enabled?|active) (?:false|no?|0
 // checkNarrowing reports such columns. Skipping one would redirect clients for whom a row is not meant.
 func (s sheet) checkNarrowing(c columns) (faults Findings) {
 	for column, name := range s.header.cells {
-		match := narrowing.FindStringSubmatch(gap.ReplaceAllString(strings.ToLower(name), ""))
+		match := narrowing.FindStringSubmatch(lettersOf(name))
 		if match == nil || c.isRead(column) {
 			continue
 		}
