@@ -29,7 +29,8 @@ type Table struct {
 	ConfigMaps map[string]string `yaml:"configMaps"`
 	Cases      []Case            `yaml:"cases"`
 
-	doc *single.Document
+	doc       *single.Document
+	casePaths []string // the path of each case in doc, which may have blank items between them
 }
 
 // A Case is one request and what is expected of it: at least one of the fields
@@ -94,9 +95,13 @@ func Parse(name string, data []byte) (*Table, error) {
 	if len(t.Cases) == 0 {
 		fault("", "there are no cases: write a list with a request and a url, backend, redirect or status each")
 	}
-	for i := range t.Cases {
-		c := &t.Cases[i]
+	for i, item := range slices.Collect(doc.Get("cases").Items()) {
+		if item.IsNull() {
+			continue
+		}
+		c := &t.Cases[len(t.casePaths)]
 		path := fmt.Sprintf("cases[%d]", i)
+		t.casePaths = append(t.casePaths, path)
 		if c.Request == "" {
 			fault(path, "there is no request: write a URL")
 		}
@@ -104,6 +109,8 @@ func Parse(name string, data []byte) (*Table, error) {
 		worksWithRules := c.URL != "" || c.Status != 0 || c.Error != ""
 		if !needsRoutes && !worksWithRules {
 			fault(path, "nothing is expected: write url, backend, backends, redirect, status or error")
+		} else if key := c.blankKey(item); key != "" {
+			fault(path+"."+key, "%s has no value, so it would not be checked: write what is expected, or leave the key out if the rest is enough", key)
 		}
 		if t.Rules != "" && needsRoutes {
 			fault(path, "rules have no backends or redirects: write url, status or error")
@@ -113,6 +120,20 @@ func Parse(name string, data []byte) (*Table, error) {
 		}
 	}
 	return t, errors.Join(faults...)
+}
+
+// blankKey returns the first expectation whose key stands in item, the text of c, without a value, or "".
+func (c *Case) blankKey(item *document.Node) string {
+	isBlank := map[string]bool{
+		"url": c.URL == "", "backend": c.Backend == "", "backends": len(c.Backends) == 0,
+		"redirect": c.Redirect == "", "status": c.Status == 0, "error": c.Error == "",
+	}
+	for key := range item.Members() {
+		if isBlank[key.Text()] {
+			return key.Text()
+		}
+	}
+	return ""
 }
 
 // Enforces reports whether the cases assume that the proxy enforces policies.
@@ -187,7 +208,7 @@ func (t *Table) Run(v *engine.Coverage) []Failure {
 			f.Differences = c.compare(x)
 		}
 		if len(f.Differences) > 0 {
-			f.At = t.doc.Locate(fmt.Sprintf("cases[%d]", i))
+			f.At = t.doc.Locate(t.casePaths[i])
 			failures = append(failures, f)
 		}
 	}

@@ -114,6 +114,33 @@ func TestExpectations(t *testing.T) {
 	}
 }
 
+func TestAValueThatWouldNotBeCheckedAsItIsWrittenIsRefused(t *testing.T) {
+	const head = "manifests: [routes]\ncases:\n- # turned off\n- request: http://h/a\n"
+	for rest, want := range map[string]string{
+		"status: 404.5":                   `table:5:11: "404.5" has a fraction`,
+		"status: 4045e-1":                 "has a fraction",
+		"status: 404\n  listenPort: 80.5": `table:6:15: "80.5" has a fraction`,
+		"status: 404\n  url:":             "table:6:7: url has no value",
+		"status: 404\n  url: ''":          "table:6:8: url has no value",
+		"status: 301\n  redirect: ~":      "table:6:13: redirect has no value",
+		"status: 404\n  error:":           "error has no value",
+		"url: http://h/a\n  backend:":     "backend has no value",
+		"url: http://h/a\n  backends: {}": "backends has no value",
+		"url: http://h/a\n  status: 0":    "status has no value",
+		"<<: {url: null}\n  status: 404":  "url has no value",
+		"url:":                            "table:4:3: nothing is expected",
+
+		"status: 404.0\n  name:\n  headers:": "",
+		"backends: {x: 12.5, z: 87.5}":       "",
+		"<<: {url: null}\n  url: http://h/a": "",
+	} {
+		_, err := Parse("table", []byte(head+"  "+rest))
+		if (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
+			t.Errorf("%q: got %v, want %q", rest, err, want)
+		}
+	}
+}
+
 func TestCoverage(t *testing.T) {
 	all := `route /a Prefix, SetHost("web.internal"), ReplacePathPrefix("/a", "/b"), route /moved Prefix, SetScheme("https"), route /nobody Prefix`
 	for text, want := range map[string]string{

@@ -5,6 +5,7 @@ package single
 import (
 	"cmp"
 	"errors"
+	"math"
 	"reflect"
 	"slices"
 	"strings"
@@ -124,7 +125,8 @@ func (d *Document) Locate(path string, below ...string) document.Position {
 
 // Decode decodes the document into the struct at v, which is made of structs with
 // yaml tags, slices, maps, strings and numbers. A string takes any scalar as it is
-// written. The error joins a [document.Error] for each unknown field and each wrong type.
+// written. The error joins a [document.Error] for each unknown field, each wrong type,
+// and each fraction in place of an integer.
 func (d *Document) Decode(v any) error {
 	return errors.Join(d.decode(d.root, reflect.ValueOf(v).Elem())...)
 }
@@ -151,15 +153,24 @@ func (d *Document) decode(n *document.Node, out reflect.Value) (errs []error) {
 	case n.Kind() != document.List && n.Kind() != document.Object && t.Kind() == reflect.String:
 		out.SetString(n.Text())
 	case n.Kind() == document.Number:
-		number := yaml.Node{Kind: yaml.ScalarNode, Value: n.Text()}
-		err := number.Decode(out.Addr().Interface())
-		if err != nil {
-			return []error{d.file.Mismatch(n, t)}
-		}
+		return d.decodeNumber(n, out)
 	default:
 		return []error{d.file.Mismatch(n, t)}
 	}
 	return errs
+}
+
+func (d *Document) decodeNumber(n *document.Node, out reflect.Value) []error {
+	number := yaml.Node{Kind: yaml.ScalarNode, Value: n.Text()}
+	var written float64
+	err := cmp.Or(number.Decode(out.Addr().Interface()), number.Decode(&written))
+	if err != nil {
+		return []error{d.file.Mismatch(n, out.Type())}
+	}
+	if !out.CanFloat() && written != math.Trunc(written) { // package yaml has cut the fraction off
+		return []error{d.file.Errorf(n, "%.64q has a fraction: write a whole number", n.Text())}
+	}
+	return nil
 }
 
 func (d *Document) decodeFields(n *document.Node, out reflect.Value) (errs []error) {
