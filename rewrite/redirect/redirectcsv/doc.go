@@ -96,10 +96,12 @@
 // in step with that. To keep them so, it refuses these sheets, and names the line:
 //
 //   - A row has more than 256 columns, not counting empty cells at its end.
+//   - An old address has more than 256 parameters.
 //   - The old addresses with one path have more than 256 different sets of parameter names. Any number of rows
 //     may differ in their values, as /index.php?p=1 and /index.php?p=2 do.
-//   - The search for loops takes more than 20 hops for each row. That needs many hosts that lead into long chains
-//     of rows without a host. A hop to a long address, or to a path with many names of parameters, counts as several.
+//   - The search for loops takes more than 20 hops for each row. It follows each new address once for each host that
+//     leads there, so that usually takes many hosts before a long chain of rows without a host. A hop counts as several
+//     if its address is long, or if old addresses with its path have many sets of parameter names.
 //
 // A row can lead to any site, and one without a host matches every host. So give each customer's list
 // only the requests for that customer's hosts.

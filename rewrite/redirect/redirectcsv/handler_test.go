@@ -2,6 +2,7 @@ package redirectcsv
 
 import (
 	"fmt"
+	"net/http"
 	"net/http/httptest"
 	"strconv"
 	"strings"
@@ -241,4 +242,23 @@ func TestARowMatchesThePunctuationOfEachKindOfClient(t *testing.T) {
 		list.Handler(nil).ServeHTTP(w, httptest.NewRequest("GET", address, nil))
 		assert.Equal(t, want, w.Header().Get("Location"), address)
 	}
+}
+
+func TestAnotherRequestReachesNextUnchanged(t *testing.T) {
+	list, err := Parse([]byte("/a,/b"))
+	require.NoError(t, err)
+	for _, l := range []*List{list, {}, nil} {
+		var got *http.Request
+		next := http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { got = r })
+		request := httptest.NewRequest("GET", "/web/https://a.example/", nil)
+		l.Handler(next).ServeHTTP(httptest.NewRecorder(), request)
+		assert.Same(t, request, got)
+		assert.Equal(t, "/web/https://a.example/", got.URL.Path)
+		assert.NoError(t, l.Lint())
+	}
+}
+
+func TestAPathThatBrowsersTakeForAHostGetsNoToken(t *testing.T) {
+	ask, _ := load(t, "/a,///b.example/")
+	assert.Equal(t, "301 ///b.example/?gclid=2", ask("/a?token=1&gclid=2"))
 }

@@ -3,7 +3,7 @@ package redirectcsv
 // This file follows the redirects as a browser would, to find those that never end.
 //
 // The next row depends only on the new address and on the client's host, because a parameter that could
-// choose it is not passed on (see pathTests). So a row has to be followed only once for each host.
+// choose it is not passed on (see pathTests). So an address has to be followed only once for each host.
 
 import (
 	"cmp"
@@ -15,103 +15,98 @@ import (
 	"github.com/readdress/readdress/route"
 )
 
-// A row without a host is followed again for each host that leads to it, so a thousand hosts
-// before a chain of a thousand rows would take a million hops. These numbers limit that work.
+// A path is followed again for each host that leads to it, so a thousand hosts before a chain of
+// a thousand rows without a host would take a million hops. These numbers limit that work.
 const (
 	hopsPerRow  = 20
-	bytesPerHop = 128 // a longer address counts as several hops
-	namesPerHop = 16  // and so does one for whose path a lookup has to try more names of parameters
+	bytesPerHop = 128 // a longer address counts as several hops, and its row gets as many more
+	namesPerHop = 16  // so does a path for which a lookup has to try more names of parameters
 )
 
 // maxReported is how many rows of one loop get an error.
 const maxReported = 9
 
-// A hop is a row that a client has reached, with the host that it has asked for. That is empty
-// for a host that no row names.
+// A hop is a request that a redirect leads to.
 type hop struct {
-	row  *redirect
-	host string
+	target *rewrite.URL // one of walker.targets
+	host   string       // empty for a host that no row names
 }
 
 // A walker follows the redirects of a table.
 type walker struct {
-	table     *route.Table[*redirect]
-	leadsBack map[*redirect]bool
-	followed  map[hop]bool
-	budget    int // in hops
+	table    *route.Table[*redirect]
+	targets  map[*redirect]*rewrite.URL // see targetsOf
+	followed map[hop]bool
+	budget   int // in hops
 }
 
 // checkLoops reports the rows whose redirects never end.
 func (b *builder) checkLoops(table *route.Table[*redirect], rows []rowRoute) {
-	w := &walker{table: table, leadsBack: leadingBack(rows), followed: make(map[hop]bool), budget: hopsPerRow * len(rows)}
+	w := &walker{table: table, targets: targetsOf(rows), followed: make(map[hop]bool)}
 	for _, r := range rows {
-		loop := w.walk(hop{r.Value, r.Value.host})
+		w.budget += hopsPerRow + len(r.Value.location)/bytesPerHop
+	}
+	for _, r := range rows {
+		loop := w.walk(r.Value)
 		if w.budget < 0 {
-			b.report(r.Value, "the redirects from this host and others pass through so many rows that loops cannot be ruled out, "+
-				"which may take %d hops for each row: name the final address in each row", hopsPerRow)
+			b.report(r.Value, "the search for loops ends here, because it takes more than %d hops for each row: name the final "+
+				"address in rows that lead to other rows, and keep only the parameters that choose the page in old addresses", hopsPerRow)
 			return
 		}
-		slices.SortFunc(loop, func(a, b hop) int { return cmp.Compare(a.row.line, b.row.line) })
-		for _, h := range loop[:min(len(loop), maxReported)] {
-			b.report(h.row, "the redirects from here never end, whatever their schemes: name the final address")
+		slices.SortFunc(loop, func(a, b *redirect) int { return cmp.Compare(a.line, b.line) })
+		for _, row := range loop[:min(len(loop), maxReported)] {
+			b.report(row, "the redirects from here never end, whatever their schemes: name the final address")
 		}
 	}
 }
 
-// walk returns the loop that h leads into, or nil if there is none or an earlier walk has found it.
-func (w *walker) walk(h hop) (loop []hop) {
-	var trail []hop
-	for !w.followed[h] {
-		if !w.leadsBack[h.row] || !w.spend(h) {
-			return nil
-		}
-		w.followed[h] = true
-		trail = append(trail, h)
-		h = w.next(h)
-	}
-	start := slices.Index(trail, h)
-	if start < 0 {
-		return nil
-	}
-	return trail[start:]
-}
-
-// leadingBack returns the rows that send their clients to this list again. A table ignores ports,
-// but on another one the same host may be another server.
-func leadingBack(rows []rowRoute) map[*redirect]bool {
+// targetsOf returns the arrival of each row that sends its clients to this list again. Rows with equal
+// arrivals share one pointer. A table ignores ports, but on another one the same host may be another server.
+func targetsOf(rows []rowRoute) map[*redirect]*rewrite.URL {
 	isOwn := make(map[string]bool)
 	for _, r := range rows {
 		if from := r.Value.from; from.Host != "" {
-			isOwn[strings.ToLower(from.Host)] = true
+			isOwn[hostOf(from)+":"+from.Port()] = true
 			isOwn[originOf(from)] = true
 		}
 	}
-	leadsBack := make(map[*redirect]bool)
+	targets := make(map[*redirect]*rewrite.URL)
+	shared := make(map[rewrite.URL]*rewrite.URL)
 	for _, r := range rows {
-		if r.Value.arrival != nil {
-			to := r.Value.to
-			leadsBack[r.Value] = r.Value.keepsHost() || isOwn[strings.ToLower(to.Host)] || isOwn[originOf(to)]
+		to, arrival := r.Value.to, r.Value.arrival
+		if arrival == nil {
+			continue
+		}
+		if r.Value.keepsHost() || isOwn[hostOf(to)+":"+to.Port()] || isOwn[originOf(to)] {
+			shared[*arrival] = cmp.Or(shared[*arrival], arrival)
+			targets[r.Value] = shared[*arrival]
 		}
 	}
-	return leadsBack
+	return targets
 }
 
-// spend takes a hop from the budget, and reports whether the walk may go on. A row is free for
-// its own host, so a sheet without hosts is never refused for its chains.
-func (w *walker) spend(h hop) bool {
-	if h.host != h.row.host {
-		size := len(h.host) + len(h.row.location)
-		w.budget -= 1 + size/bytesPerHop + h.row.tested.size/namesPerHop
+// walk returns the rows of the loop that row leads into, or nil if there is none or an earlier walk has found it.
+func (w *walker) walk(row *redirect) (loop []*redirect) {
+	var trail []hop
+	var reached []*redirect // for each hop of trail
+	for host := row.host; w.targets[row] != nil && w.budget >= 0; {
+		request := *w.targets[row]
+		request.Host = cmp.Or(request.Host, host)
+		host = request.Host
+		h := hop{w.targets[row], host}
+		if w.followed[h] {
+			if start := slices.Index(trail, h); start >= 0 {
+				return reached[start:]
+			}
+			return nil
+		}
+		w.followed[h] = true
+		w.budget -= 1 + (len(host)+len(row.location))/bytesPerHop + row.tested.size/namesPerHop
+		row, _ = w.table.Match(&request, nil)
+		trail = append(trail, h)
+		reached = append(reached, row)
 	}
-	return w.budget >= 0
-}
-
-// next returns the hop after h. Its row is nil if none matches.
-func (w *walker) next(h hop) hop {
-	request := *h.row.arrival
-	request.Host = cmp.Or(request.Host, h.host)
-	row, _ := w.table.Match(&request, nil)
-	return hop{row, request.Host}
+	return nil
 }
 
 // keepsHost reports whether the new address is a path. Browsers take ///a.example for a host, unlike package url.

@@ -137,6 +137,9 @@ func parseStatus(cell string) (int, error) {
 	return strconv.Atoi(cell)
 }
 
+// maxParameters limits the query of an old address, because a table is slow to index a route with thousands of conditions.
+const maxParameters = 256
+
 func newRoute(source sheet.Row) (r rowRoute, err error) {
 	r.Value, err = newRedirect(source)
 	if err != nil {
@@ -153,6 +156,9 @@ func newRoute(source sheet.Row) (r rowRoute, err error) {
 		return r, fmt.Errorf("%.128q has an empty segment: write one slash, which matches any number of them", path)
 	}
 	r.Pattern = route.Pattern{Host: from.Hostname(), Path: from.EscapedPath(), Type: route.Exact}
+	if strings.Count(from.RawQuery, "&") >= maxParameters {
+		return r, fmt.Errorf("the old address has more than %d parameters: keep only those that choose the page", maxParameters)
+	}
 	query, err := url.ParseQuery(strings.ReplaceAll(from.RawQuery, ";", "%3B")) // to a table, ";" is data
 	if err != nil {
 		return r, adviseOnEscape(err)

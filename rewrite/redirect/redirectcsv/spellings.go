@@ -44,8 +44,12 @@ func withSpellings(rows []rowRoute) []rowRoute {
 			owners[canonicalPath(r.Value.to)] = ""
 		}
 	}
-	routes := slices.Clone(rows)
-	for _, r := range rows {
+	type spelling struct {
+		row  int
+		path string
+	}
+	var others []spelling // routes are large, so their slice is made only once its length is known
+	for i, r := range rows {
 		own := canonicalPath(r.Value.from)
 		for _, path := range spellingsOf(own) {
 			owner, isTaken := owners[path]
@@ -53,9 +57,14 @@ func withSpellings(rows []rowRoute) []rowRoute {
 				continue
 			}
 			owners[path] = own
-			r.Pattern.Path = path
-			routes = append(routes, r)
+			others = append(others, spelling{i, path})
 		}
+	}
+	routes := slices.Grow(slices.Clip(rows), len(others))
+	for _, other := range others {
+		r := rows[other.row]
+		r.Pattern.Path = other.path
+		routes = append(routes, r)
 	}
 	return routes
 }

@@ -40,9 +40,15 @@ var (
 // referrer matches the name for the page that has a link to the old address.
 var referrer = regexp.MustCompile(`(?i)linked.?from`)
 
+// maxName is the most bytes of a name that has a meaning. Names are read many times, which is slow for a long text.
+const maxName = 256
+
 // splitWords returns the words of names such as "Old URLs", "old_url", "movedFrom" and "oldurl", in
-// lower case and without endings.
+// lower case and without endings. A longer text than maxName has none.
 func splitWords(name string) []string {
+	if len(name) > maxName {
+		return nil
+	}
 	name = hump.ReplaceAllString(name, "$1 $2")
 	name = gap.ReplaceAllString(strings.ToLower(name), " ")
 	return strings.Fields(nouns.ReplaceAllString(name, " $1 "))
