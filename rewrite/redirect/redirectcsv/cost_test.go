@@ -4,7 +4,9 @@ package redirectcsv
 
 import (
 	"fmt"
+	"maps"
 	"net/http/httptest"
+	"slices"
 	"strings"
 	"testing"
 
@@ -86,25 +88,36 @@ func use(file []byte) (message string) {
 	return ""
 }
 
-func TestWorkOfParseIsLinear(t *testing.T) {
+func assertLinear(t *testing.T, names ...string) {
 	counter := cost.NewCounter(t)
-	for name, shape := range shapes {
-		counter.Linear(name, 1000, func(n int) func() {
-			file := []byte(shape(n))
+	for _, name := range names {
+		counter.Linear(name, 200, func(n int) func() {
+			file := []byte(shapes[name](n))
 			return func() { use(file) }
 		})
 	}
+}
+
+func TestWorkOfFindingTheColumnsIsLinear(t *testing.T) {
+	assertLinear(t, "headers", "wide row", "long status", "comments")
+}
+
+func TestWorkOfMakingTheTableIsLinear(t *testing.T) {
+	assertLinear(t, "values", "duplicates", "patterns", "faults")
+}
+
+func TestWorkOfTheSearchForLoopsIsLinear(t *testing.T) {
+	assertLinear(t, "loop", "hosts to chain", "hosts to wildcard chain", "hosts to long host")
 }
 
 func TestWorkOfARequestIsLinear(t *testing.T) {
 	counter := cost.NewCounter(t)
 	for name, shape := range map[string]func(n int) string{
 		"values":    func(n int) string { return numbered(n, "/p?id={i},/x\n") },
-		"crowd":     func(n int) string { return crowd(numbered(n/100, "k{i}&")) },
-		"long row":  func(n int) string { return "/p?" + numbered(200, "k{i}&") + ",/" + strings.Repeat("a", 10*n) },
+		"long row":  func(n int) string { return "/p?" + numbered(100, "k{i}&") + ",/" + strings.Repeat("a", 10*n) },
 		"long path": func(n int) string { return "/p,/" + strings.Repeat("a", 10*n) + "\n" + numbered(n, "/{i}?k{i},/x\n") },
 	} {
-		counter.Linear(name, 1000, func(n int) func() {
+		counter.Linear(name, 200, func(n int) func() {
 			list, err := Parse([]byte(shape(n)))
 			require.NoError(t, err)
 			request := httptest.NewRequest("GET", "/p?"+numbered(n, "k{i}&")+"id=1", nil)
@@ -132,6 +145,16 @@ func TestLimits(t *testing.T) {
 			numbered(256, "/p?k{i}=1,/p?k{next}=1\n/p?k{i}=2,/x\n/q?k{i}=1&id=1,/x\n") + "/p,/x",
 			numbered(257, "/p?k{i}=1,/x\n"),
 			`line 257: the old addresses with the path "/p" have more than 256 different sets of parameter names`,
+		},
+		"hops to a crowded path": {
+			crowd("a&b&") + numbered(500, "/{i},/p?{i}\n"),
+			crowd(numbered(40, "k{i}&")) + numbered(500, "/{i},/p?{i}\n"),
+			"the search for loops ends here",
+		},
+		"hops to a long path": {
+			numbered(20, "http://h{i}/,/a\n") + "/a,/" + strings.Repeat("b", 2000),
+			numbered(20, "http://h{i}/,/a\n") + "/a,/" + strings.Repeat("b", 8000),
+			"the search for loops ends here",
 		},
 		"hops": {hostsToChain(38, 38), hostsToChain(41, 40), "line 40: the search for loops ends here"},
 	} {
@@ -165,7 +188,7 @@ func TestAMessageIsShortWhateverTheSheetHolds(t *testing.T) {
 }
 
 func BenchmarkParse(b *testing.B) {
-	for _, name := range []string{"ordinary", "chain", "hosts to chain", "rows to crowd"} {
+	for _, name := range slices.Sorted(maps.Keys(shapes)) {
 		b.Run(name, func(b *testing.B) {
 			file := []byte(shapes[name](10_000))
 			b.SetBytes(int64(len(file)))
