@@ -16,7 +16,7 @@ import (
 type List struct {
 	// From and To name the columns from which the old and the new addresses have been taken, such as
 	// column 1 ("Old URL"). Show them to the author of a new sheet, because browsers remember a 301
-	// that leads the wrong way. To is "no column" for a sheet that only lists pages that are gone.
+	// that leads the wrong way. To is "no column" if a sheet of pages that are gone has none.
 	From, To string
 
 	table    *route.Table[*redirect]

@@ -20,7 +20,7 @@ import (
 const (
 	hopsPerRow  = 20
 	bytesPerHop = 128 // a longer address counts as several hops, and its row gets as many more
-	namesPerHop = 16  // so does a path for which a lookup has to try more names of parameters
+	namesPerHop = 16  // a hop also counts as several if its lookup has to try more names of parameters
 )
 
 // maxReported is how many rows of one loop get an error.

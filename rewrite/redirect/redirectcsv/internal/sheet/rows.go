@@ -161,7 +161,7 @@ func (f *file) add(line int, cells []string) {
 		cells[i] = strings.TrimSpace(cell)
 	}
 	if slices.ContainsFunc(cells[len(r.cells):], isFilled) {
-		f.faults.Addf("line %d: the row has more than %d columns: keep only those with the addresses and the status, "+
+		f.faults.Addf("line %d: the row has more than %d columns: delete those that only have notes, "+
 			"and give each redirect a line of its own", line, maxColumns)
 	}
 	if slices.ContainsFunc(r.cells, isFilled) {
