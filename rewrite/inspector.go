@@ -184,5 +184,5 @@ func (inspector) Limits(opts *Options) (inspect.Limits, RuleErrors) {
 
 // LintPatterns is Program.Lint for the patterns of a list of redirects.
 func (inspector) LintPatterns(patterns inspect.Patterns) RuleErrors {
-	return lintPatterns(patterns.List, patterns.Cache)
+	return lintPatterns(patterns)
 }

@@ -52,7 +52,7 @@ func (p *Program) LintFor(hooks ...Hook) RuleErrors {
 	var l linter
 	for _, h := range Hooks() {
 		steps := p.hooks[h.index()].steps
-		l.budget = budgetOfLint(steps)
+		l.budget = budgetOfLint(steps, p.hooks[h.index()].isUntrusted)
 		for i := range steps {
 			if !slices.Contains(hooks, h) {
 				l.found = append(l.found, steps[i].ruleError(unusedHook(h, hooks)))

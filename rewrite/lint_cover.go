@@ -89,13 +89,16 @@ func (t pathTest) needsUpperCase() bool {
 
 // budgetOfLint returns what Lint may spend on trying the expressions and templates of steps on sample
 // paths. One try can cost the product of two lengths, so a limit on their number is not enough.
-func budgetOfLint(steps []step) *automata.Budget {
+func budgetOfLint(steps []step, isUntrusted bool) *automata.Budget {
 	const bytesPerBudget = 1024
 	size := 0
 	for i := range steps {
 		for _, arg := range steps[i].action.args {
 			size += len(arg)
 		}
+	}
+	if isUntrusted {
+		size = min(size, regex.UntrustedLintBytes)
 	}
 	return new(automata.NewBudget(regex.Limits{}, defaultMaxRegexps+size/bytesPerBudget))
 }

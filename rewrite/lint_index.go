@@ -49,7 +49,7 @@ const maxComparedRegexps = 2 * defaultMaxRegexps
 // filterOf returns a filter for the Last expressions among steps, which yields their positions.
 // cache may be nil.
 func filterOf(steps []step, cache *regex.Cache) *automata.Filter {
-	b := automata.FilterBuilder{Cache: cache}
+	b := automata.FilterBuilder{Cache: cache, MostStates: automata.FewStates}
 	for i := range steps {
 		if s := &steps[i]; s.last && s.engine() != nil {
 			b.Add(s.sub.regex.source)

@@ -42,7 +42,8 @@ type sharedPattern struct {
 	found     RuleErrors // what linter.checkRegex has found for the first of those patterns
 }
 
-func lintPatterns(patterns []inspect.Pattern, cache *regex.Cache) RuleErrors {
+func lintPatterns(all inspect.Patterns) RuleErrors {
+	patterns, cache := all.List, all.Cache
 	// Make a step of each pattern, and sort the steps into their chains.
 	shared := map[*regex.Expr]*sharedPattern{}
 	steps, chains := make([]step, len(patterns)), map[int]*patternChain{}
@@ -63,7 +64,7 @@ func lintPatterns(patterns []inspect.Pattern, cache *regex.Cache) RuleErrors {
 		c.steps = append(c.steps, steps[i])
 	}
 	var found RuleErrors
-	budget := budgetOfLint(steps)
+	budget := budgetOfLint(steps, all.Untrusted)
 	var own pathTest // the Path of the current rule
 	var ownSamples func() []draft
 	for i, pattern := range patterns {

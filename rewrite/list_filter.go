@@ -35,6 +35,9 @@ func (l *ruleList) compileFilter(hook *hookProgram, maxRegexps int, cache *regex
 		return nil, nil
 	}
 	b := automata.FilterBuilder{Cache: cache}
+	if hook.isUntrusted {
+		b.MostStates = automata.FewStates
+	}
 	longPathBytes := math.MaxInt // the least length at which a path counts as long for some expression
 	for i := range l.filtered {
 		c := &l.filtered[i]

@@ -20,8 +20,9 @@ type Limits struct {
 
 // Patterns has all expressions of a list of redirects that are matched against the path.
 type Patterns struct {
-	List  []Pattern    // in the order of the rules; each Path is followed by the Unless of its rule
-	Cache *regex.Cache // has parsed the expressions already
+	List      []Pattern    // in the order of the rules; each Path is followed by the Unless of its rule
+	Cache     *regex.Cache // has parsed the expressions already
+	Untrusted bool         // rewrite.Options.Untrusted
 }
 
 // A Pattern is the Path of a redirect, or one entry of its Unless, as the linter needs it.

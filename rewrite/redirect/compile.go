@@ -336,20 +336,20 @@ func (c *compiler) build(l *List) {
 			l.readsQuery = l.readsQuery || r.hasQuery()
 		}
 		if r.family != nil {
-			_, _ = f.queries.compile(repeats, c.pricer.Cache) // compileConditions reports the faults of each rule
+			_, _ = f.queries.compile(repeats, &c.pricer) // compileConditions reports the faults of each rule
 		}
 		if r.target != nil {
 			r.target.fixed = l.fixedLocation(r.target)
 		}
 		if r.unless != nil {
-			i, err := r.unless.compile(repeats, c.pricer.Cache)
+			i, err := r.unless.compile(repeats, &c.pricer)
 			c.check(unlessField(i), r.Unless[i], err)
 		}
 	}
 	l.headers = slices.Clone(sortedSet(l.headers))
 	l.hosts.complete()
 	for _, g := range l.hosts.groups {
-		i, err := g.paths.compile(repeats, c.pricer.Cache)
+		i, err := g.paths.compile(repeats, &c.pricer)
 		c.index = g.rules[i]
 		c.check("path", l.rules[c.index].Path, err)
 	}

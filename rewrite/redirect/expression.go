@@ -119,8 +119,11 @@ type expressionSet struct {
 }
 
 // compile builds the filter and the expressions. If one fails, it returns that one's index.
-func (s *expressionSet) compile(repeats automata.Repeats, cache *regex.Cache) (offender int, err error) {
-	b := automata.FilterBuilder{Repeats: repeats, Cache: cache}
+func (s *expressionSet) compile(repeats automata.Repeats, pricer *regex.Pricer) (offender int, err error) {
+	b := automata.FilterBuilder{Repeats: repeats, Cache: pricer.Cache}
+	if pricer.Untrusted {
+		b.MostStates = automata.FewStates
+	}
 	for i, e := range s.list {
 		err := b.Compile(&e.Priced, e.source)
 		if err != nil {

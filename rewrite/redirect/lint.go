@@ -52,7 +52,7 @@ func (l *List) Lint() rewrite.RuleErrors {
 	}
 	exprs := new(regex.Cache)
 	found := slices.Concat(
-		inrewrite.LintPatterns(inspect.Patterns{List: l.patterns(exprs), Cache: exprs}),
+		inrewrite.LintPatterns(inspect.Patterns{List: l.patterns(exprs), Cache: exprs, Untrusted: l.limits.Pricer.Untrusted}),
 		l.findMistakenConditions(exprs), l.findMissingPaths(exprs), l.findKeptQueries(exprs), l.findLoops(exprs), l.findMissedSpellings(),
 	)
 	found = append(found, l.findLeftovers(found)...)

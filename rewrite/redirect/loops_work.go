@@ -5,6 +5,7 @@ package redirect
 import (
 	"errors"
 
+	"github.com/readdress/readdress/internal/match/regex"
 	"github.com/readdress/readdress/rewrite"
 )
 
@@ -31,6 +32,9 @@ func (l *List) totalWork() int64 {
 		for _, text := range r.Unless {
 			size += int64(len(text))
 		}
+	}
+	if l.limits.Pricer.Untrusted {
+		size = min(size, regex.UntrustedLintBytes)
 	}
 	return leastWork + workPerByte*size
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/readdress/readdress/internal/test/optin"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/redirect"
 )
@@ -53,4 +54,16 @@ func TestAnUntrustedRedirectMayLeadToAnotherSiteButNotFar(t *testing.T) {
 	assert.Equal(t, "https://other.example/aa", got.Location)
 	_, err = list.Find(request(t, "/"+strings.Repeat("a", 8<<10)))
 	assert.ErrorIs(t, err, rewrite.ErrTooLong)
+}
+
+func TestHeavyLintFindsALoopAtTheEndOfALongOrdinaryList(t *testing.T) {
+	optin.Heavy.Require(t)
+	var list rules
+	for i := range 15_000 {
+		list = append(list, redirect.Rule{Path: fmt.Sprintf("^/docs/page-%d/(.*)$", i), To: "/manual/$1"})
+	}
+	list = append(list, redirect.Rule{Path: "^/a$", To: "/b"}, redirect.Rule{Path: "^/b$", To: "/a"})
+	findings := compile(t, list, untrusted).Lint()
+	require.Len(t, findings, 1)
+	assert.ErrorContains(t, findings, "the redirects never end")
 }

@@ -89,6 +89,10 @@ type translator struct {
 	insts        []*inst // by index in prog
 	choicePoints []int32 // by index in prog: inst.choice, which several insts can share; 0 if there is none
 	count        int32   // how many choice points there are so far
+
+	// The copies of a counted repeat, as in (?:\pL+/){500}, share what their class needs outside an inst.
+	classes map[*rune]class // by the first of the ranges
+	tables  map[byteSet]*[256]bool
 }
 
 // translate gives re the instructions for prog, which was compiled from tree.
@@ -98,6 +102,8 @@ func (re *Regexp) translate(tree *syntax.Regexp, prog *syntax.Prog) {
 		mandatory:    make([]bool, tree.MaxCap()+1),
 		insts:        make([]*inst, len(prog.Inst)),
 		choicePoints: make([]int32, len(prog.Inst)),
+		classes:      map[*rune]class{},
+		tables:       map[byteSet]*[256]bool{},
 	}
 	t.markMandatory(tree)
 	start := t.inst(uint32(prog.Start))
@@ -170,7 +176,7 @@ func (t *translator) inst(pc uint32) *inst {
 	case t.isLiteral(pc):
 		next = t.literal(in, pc)
 	default: // one character of a class, or one outside ASCII
-		in.op, in.class = opChar, classOf(source)
+		in.op, in.class = opChar, t.classOf(source)
 		in.first = in.class.alphabet()
 	}
 	// A single character that can only be ASCII needs no decoding. in.literal stays set, since a search skips to it.
@@ -205,12 +211,12 @@ func (t *translator) isCharLoop(loop, body uint32) bool {
 // run fills in the instruction for a loop over a single character, and returns where the program continues.
 func (t *translator) run(in *inst, loop, body uint32) uint32 {
 	alt, char := &t.prog.Inst[loop], &t.prog.Inst[body]
-	in.choice, in.class = t.choice(loop), classOf(char)
+	in.choice, in.class = t.choice(loop), t.classOf(char)
 	in.first = in.class.alphabet()
 	if alt.Out == body { // Out is the preferred way, so the loop is greedy
 		in.op = opRun
 		if char.Op != syntax.InstRuneAnyNotNL {
-			in.members = in.class.bytes.table()
+			in.members = t.tableOf(in.class.bytes)
 		}
 		return alt.Arg
 	}
@@ -230,7 +236,7 @@ const maxLiteral = 200
 // literal fills in the instruction for the longest literal at pc whose letters
 // either all fold or all do not, and returns where the program continues.
 func (t *translator) literal(in *inst, pc uint32) uint32 {
-	first := classOf(&t.prog.Inst[pc])
+	first := t.classOf(&t.prog.Inst[pc])
 	text := make([]byte, 0, 64)
 	for hasLetter := false; t.isLiteral(pc) && len(text) < maxLiteral; pc = t.prog.Inst[pc].Out {
 		char := &t.prog.Inst[pc]
@@ -255,11 +261,29 @@ func (t *translator) literal(in *inst, pc uint32) uint32 {
 
 func folds(char *syntax.Inst) bool { return syntax.Flags(char.Arg)&syntax.FoldCase != 0 }
 
-func classOf(char *syntax.Inst) class {
-	if len(char.Rune) == 1 {
+func (t *translator) classOf(char *syntax.Inst) class {
+	switch len(char.Rune) {
+	case 0:
+		return class{}
+	case 1:
 		return runeClass(char.Rune[0], folds(char))
 	}
-	return newClass(char.Rune)
+	c, isKnown := t.classes[&char.Rune[0]]
+	if isKnown {
+		return c
+	}
+	c = newClass(char.Rune)
+	if c.wide != nil {
+		t.classes[&char.Rune[0]] = c
+	}
+	return c
+}
+
+func (t *translator) tableOf(set byteSet) *[256]bool {
+	if t.tables[set] == nil {
+		t.tables[set] = set.table()
+	}
+	return t.tables[set]
 }
 
 // lookAhead sets inst.givesBack. It also adds the first bytes of its successors to inst.first of an instruction

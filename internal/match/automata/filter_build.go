@@ -32,6 +32,9 @@ const (
 	maxSpelledStates  = 2 * maxSpellings // an expression that has added so many states is no longer spelled out
 )
 
+// FewStates is the FilterBuilder.MostStates for Lint and for untrusted rules. Ordinary expressions need far fewer.
+const FewStates = 64
+
 // Repeats is for a rare case, and can be skipped at a first reading. Many Filters, such as one for each host, may
 // have the same expression with a large repeat, such as \w{1000}. The limits on loading count it only once, so only
 // the first Filter gets states for all repetitions. Later ones "shorten" it to its first repetitions and \w*.
@@ -54,6 +57,9 @@ func modestStates(expr string) int { return max(256, 2*len(expr)) }
 type FilterBuilder struct {
 	Repeats Repeats      // nil unless several Filters can have the same expression
 	Cache   *regex.Cache // may be nil
+	// MostStates, unless it is 0, is for a Filter that should rather be small than rule out all that it can.
+	// Once an expression has added so many states, the rest of each sequence or repeat counts as any text.
+	MostStates int
 
 	graph          // the states; see filter_graph.go
 	ends  []*state // for each expression, the state in which it ends
@@ -131,6 +137,8 @@ func (b *FilterBuilder) addTree(expr string, tree *syntax.Regexp, e *Priced) {
 // newStates returns how many states the current expression has added.
 func (b *FilterBuilder) newStates() int { return len(b.byLiterals) - b.statesBefore }
 
+func (b *FilterBuilder) isFull() bool { return b.MostStates > 0 && b.newStates() >= b.MostStates }
+
 // follow adds the states for re behind each of the states at, and returns the states in which re ends. at has
 // one state for each spelling so far: in the example, \d+ is followed at both "/x". follow may modify at.
 func (b *FilterBuilder) follow(at []*state, re *syntax.Regexp) []*state {
@@ -147,6 +155,10 @@ func (b *FilterBuilder) follow(at []*state, re *syntax.Regexp) []*state {
 		at = b.followClass(at, alphabet(re))
 	case syntax.OpConcat, syntax.OpCapture:
 		for _, sub := range re.Sub {
+			if b.isFull() {
+				at = b.followEach(at, starState, allASCII)
+				break
+			}
 			at = b.follow(at, sub)
 		}
 	case syntax.OpAlternate:
@@ -261,7 +273,7 @@ func (b *FilterBuilder) followPlus(at []*state, body *syntax.Regexp) []*state {
 // followRepeat is follow for x{n,m}. It adds the required copies of x, and one repeated class for the others.
 func (b *FilterBuilder) followRepeat(at []*state, re *syntax.Regexp) []*state {
 	n := 0
-	for ; n < re.Min && b.newStates() < b.shortenAfter; n++ {
+	for ; n < re.Min && b.newStates() < b.shortenAfter && !b.isFull(); n++ {
 		at = b.follow(at, re.Sub[0])
 	}
 	if n == re.Max {

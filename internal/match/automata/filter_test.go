@@ -24,7 +24,17 @@ func candidatesOf(f *Filter, path string, p *Pass) (all []int) {
 // checkFilter checks that every expression that matches is a candidate, in every kind of pass.
 func checkFilter(t *testing.T, exprs []string, texts ...string) {
 	t.Helper()
-	f, n := NewFilter(exprs), len(exprs)
+	small := FilterBuilder{MostStates: 1 + len(exprs)%4}
+	for _, expr := range exprs {
+		small.Add(expr)
+	}
+	checkCandidates(t, NewFilter(exprs), exprs, texts)
+	checkCandidates(t, small.Filter(), exprs, texts)
+}
+
+func checkCandidates(t *testing.T, f *Filter, exprs, texts []string) {
+	t.Helper()
+	n := len(exprs)
 	compiled := make([]*regexp.Regexp, n)
 	for i, expr := range exprs {
 		compiled[i], _ = regexp.Compile(expr)

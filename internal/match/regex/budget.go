@@ -52,6 +52,10 @@ const (
 	textOfARule      = 32 // so that rules without text are limited too
 )
 
+// UntrustedLintBytes is how many bytes of untrusted rules earn work for Lint. That is enough for 15,000
+// ordinary redirects, whereas costly ones could use up any amount.
+const UntrustedLintBytes = 64 << 10
+
 var errTooMuchText = cause.Unsupportedf("the rules up to this one are too long: the limit is 1 MiB, in which each rule counts %d bytes "+
 	"more than its text; write fewer or shorter rules", textOfARule)
 

@@ -110,7 +110,7 @@ func TestWideRangesAreFoldedAsPackageSyntaxDoes(t *testing.T) {
 	r, cased := testseed.Rand(t, 5, 6), otherCases()
 	for range 100 {
 		a, b := cased[r.IntN(len(cased))].of, cased[r.IntN(len(cased))].of
-		checkScanner(t, "(?i)["+rangeText(min(a, b), max(a, b))+"]")
+		checkScanner(t, "(?i)["+string(appendRange(nil, min(a, b), max(a, b)))+"]")
 	}
 	checkScanner(t, `(?i)[\x{1e922}-\x{10FFFF}]`) // the last characters that have another case
 	re := regexp.MustCompile(Prefolded(`(?i)^[\x{2000}-\x{3000}]$`))

@@ -10,12 +10,13 @@ package regex
 
 import (
 	"errors"
+	"fmt"
 	"regexp/syntax"
 	"slices"
-	"strconv"
 	"strings"
 	"sync"
 	"unicode"
+	"unicode/utf8"
 )
 
 // wideRange is the number of characters from which a range is wide. No octal escape reaches that far.
@@ -97,27 +98,36 @@ func withFoldedClasses(text string, fold bool) string {
 // foldedClass returns an expression that matches, whatever the flags are, what a class matches under (?i).
 func foldedClass(class string) string {
 	var ranges []rune
-	var narrow strings.Builder // the members that package syntax folds
+	var narrow []byte // the members that package syntax folds
 	for m := range membersOf(class) {
 		first, last := m.bounds()
 		if last-first < wideRange {
-			narrow.WriteString(m.text)
+			narrow = append(narrow, m.text...)
 			continue
 		}
 		ranges = appendFolded(ranges, first, last)
-		narrow.WriteString(rangeText(first, first)) // keeps its neighbors apart, which could form a range
+		narrow = appendRange(narrow, first, first) // keeps its neighbors apart, which could form a range
 	}
-	ranges = append(ranges, atom{text: "(?i)" + classFrom(narrow.String())}.class()...)
-	var b strings.Builder
-	b.WriteString("(?-i:" + classOpening(class))
+	ranges = append(ranges, atom{text: "(?i)" + classFrom(string(narrow))}.class()...)
+	text := []byte("(?-i:" + classOpening(class))
 	for span := range slices.Chunk(ranges, 2) {
-		b.WriteString(rangeText(span[0], span[1]))
+		text = appendRange(text, span[0], span[1])
 	}
-	return b.String() + "])"
+	return string(text) + "])"
 }
 
-func rangeText(first, last rune) string {
-	return `\x{` + strconv.FormatInt(int64(first), 16) + `}-\x{` + strconv.FormatInt(int64(last), 16) + `}`
+// appendRange appends a range as a member of a class.
+func appendRange(text []byte, first, last rune) []byte {
+	text = appendCharacter(text, first)
+	text = append(text, '-')
+	return appendCharacter(text, last)
+}
+
+func appendCharacter(text []byte, r rune) []byte {
+	if r >= utf8.RuneSelf && utf8.ValidRune(r) { // which is faster to write and to parse
+		return utf8.AppendRune(text, r)
+	}
+	return fmt.Appendf(text, `\x{%x}`, r)
 }
 
 // appendFolded appends a range, and the other cases of its characters that lie outside of it.

@@ -28,9 +28,13 @@ func (a atom) parseCost() (cost int) {
 	if class[0] != '[' {
 		class = classFrom(class) // \pL costs as much as [\pL]
 	}
+	costOfTable := tableCost + tableCostPerStep*a.depth
+	if a.isWideFold() { // foldedClass writes its ranges out, and they are parsed again
+		costOfTable += 2 * tableCost
+	}
 	for m := range membersOf(class) {
 		if strings.HasPrefix(m.text, `\p`) || strings.HasPrefix(m.text, `\P`) {
-			cost += tableCost + tableCostPerStep*a.depth
+			cost += costOfTable
 		} else if a.folds {
 			first, last := m.bounds()
 			cost += min(int(last-first), wideRange) / foldsPerUnit
