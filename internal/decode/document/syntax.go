@@ -23,6 +23,9 @@ const (
 	notYAML         = "this is not YAML: "
 	unclosed        = "found unexpected end of stream"
 	noDocumentStart = "did not find expected <document start>"
+	noKey           = "did not find expected key"
+	noDash          = "did not find expected '-' indicator"
+	indentLikeItems = "indent this line like the items beside it, and begin it with -"
 	unknownEscape   = "found unknown escape character"
 	backslash       = `write \\ for a backslash, or put the string in single quotes`
 	plainSlash      = `write a plain slash in place of each \/ in double quotes; for any other escape, `
@@ -37,8 +40,8 @@ var jsonEscape = regexp.MustCompile(strings.ReplaceAll(`^(?:[^"']|'[^']*'|"VALID
 
 var remedies = []remedy{
 	{"found incompatible YAML document", "remove the line %YAML, because only version 1.1 is read, as in Kubernetes", nil},
-	{"did not find expected key", "indent this line like the keys beside it, and write nothing after a closing quote", nil},
-	{"did not find expected '-' indicator", "indent this line like the items beside it, and begin it with -", nil},
+	{noKey, "indent this line like the keys beside it, and write nothing after a closing quote", nil},
+	{noDash, indentLikeItems, nil},
 	{"did not find expected ',' or ']'", "write ] after the last item, and put strings with brackets in quotes", nil},
 	{"did not find expected ',' or '}'", "write } after the last value, and put strings with braces or brackets in quotes", nil},
 	{"did not find expected node content", "write a value, or render the template that this is", nil},
@@ -85,6 +88,9 @@ func (f *File) syntaxError(err error) *Error {
 	}
 	if cause := f.likelyCause(problem, line); cause != nil {
 		return cause
+	}
+	if advice := f.adviceAbove(problem, line); advice != "" {
+		return &Error{at, notYAML + problem + ": " + advice}
 	}
 	start, end := f.line(line)
 	if m := jsonEscape.FindStringSubmatchIndex(f.text[start:max(start, end)]); m != nil && strings.Contains(problem, " escape ") {
