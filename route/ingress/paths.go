@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/readdress/readdress/internal/faults/cause"
+	"github.com/readdress/readdress/internal/faults/names"
 	"github.com/readdress/readdress/internal/text/hostname"
 )
 
@@ -90,7 +91,11 @@ func (w *walker) path(at Source, host string, p Path) {
 	switch p.Type {
 	case "Exact", "Prefix", "ImplementationSpecific", "":
 	default:
-		w.report(Warning, CodePathType, at, "pathType %.64q is unknown and read as Prefix: write Exact, Prefix or ImplementationSpecific", p.Type)
+		advice := "write Exact, Prefix or ImplementationSpecific"
+		if meant := names.Mistyped(p.Type, []string{"Exact", "Prefix", "ImplementationSpecific"}); meant != "" {
+			advice = "did you mean " + meant + "?"
+		}
+		w.report(Warning, CodePathType, at, "pathType %.64q is unknown, so the path is read as a prefix: %s", p.Type, advice)
 		rule.Type = "Prefix"
 	}
 	rule.Backend = w.resolve(at, p.Backend)

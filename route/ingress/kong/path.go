@@ -46,7 +46,7 @@ func (r *reader) path(p *ingress.PathRule) {
 	if l.Omitted() {
 		return
 	}
-	hasPattern := l.match(r.compat)
+	hasPattern := l.match(r)
 	if !hasPattern {
 		return
 	}
@@ -125,18 +125,18 @@ func (l *location) repeat(e ingress.Entry) {
 }
 
 // match sets the pattern and reports whether there is one.
-func (l *location) match(compat bool) bool {
+func (l *location) match(r *reader) bool {
 	p, marker := l.rule, cmp.Or(l.regexPrefix, "/~")
 	l.pattern = route.Pattern{Host: p.Host, Path: p.Path}
 	expression, marked := strings.CutPrefix(p.Path, marker)
 	if marked && (p.Type == "Prefix" || p.Type == "Exact") {
-		l.Warn(CodePathType, pathField, "%.64q is matched literally because its pathType is %s: use ImplementationSpecific", p.Path, p.Type)
+		l.Warn(CodePathType, pathField, "%.64q is matched literally with %s: use ImplementationSpecific", p.Path, r.WrittenType(p))
 	}
 	switch {
 	case p.Type == "Prefix":
 	case p.Type == "Exact":
 		l.pattern.Type = route.Exact
-		return !compat || l.matchUnescaped()
+		return !l.compat || l.matchUnescaped()
 	case marked:
 		return l.matchRegex(cmp.Or(expression, "/"), dialect.Advance(pathField, len(marker)))
 	case p.Path != "/":

@@ -151,9 +151,9 @@ func (l *location) setPattern() {
 	case p.Default:
 		l.literal = "/"
 	case typed && o.validatePaths && !isPlainPath(p.Path):
-		l.noPattern(CodePathType, 0, `the admission webhook rejects path %.64s with pathType %s: use ImplementationSpecific, or set strict-validate-path-type: "false" in the ConfigMap`, p.Path, cmp.Or(p.Type, "Prefix"))
+		l.noPattern(CodePathType, 0, `the admission webhook rejects path %.64s with %s: use ImplementationSpecific, or set strict-validate-path-type: "false" in the ConfigMap`, p.Path, o.WrittenType(p))
 	case typed && !o.hostWideRegex && meantRegex:
-		l.noPattern(CodePathType, 0, "path %.64s cannot be used with pathType %s: use ImplementationSpecific", p.Path, cmp.Or(p.Type, "Prefix"))
+		l.noPattern(CodePathType, 0, "path %.64s cannot be used with %s: use ImplementationSpecific", p.Path, o.WrittenType(p))
 	case l.allRegex() || !o.hostWideRegex && meantRegex:
 		l.setRegex(meantRegex)
 	default:

@@ -30,7 +30,7 @@ func (r *router) match(pattern *route.Pattern, report *dialect.Report, p *ingres
 		matcher = matchPrefix
 	}
 	if r.matcher.Set && matcher != r.matcher.Text {
-		report.Warn(CodeDead, r.matcher.Origin(), "this annotation has no effect on pathType %s: use ImplementationSpecific", p.Type)
+		report.Warn(CodeDead, r.matcher.Origin(), "this annotation has no effect on %s: use ImplementationSpecific", r.WrittenType(p))
 	}
 	pattern.Type = route.TextPrefix
 	switch before, _, hasBrace := strings.Cut(p.Path, "{"); {

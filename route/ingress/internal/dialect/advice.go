@@ -4,10 +4,12 @@ package dialect
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"slices"
 
 	"github.com/readdress/readdress/internal/faults/names"
+	"github.com/readdress/readdress/route/ingress"
 )
 
 const (
@@ -21,6 +23,22 @@ const (
 
 	replaceUnknown = "replace it with one from the controller's documentation, and " + RemoveUnlessGuard
 )
+
+// WrittenType names the type of a path that Open has returned, as in "pathType Exact". A message must not
+// take it from the PathRule, which has Prefix in place of a type that is unknown.
+func (r *Reader[S]) WrittenType(p *ingress.PathRule) string {
+	written := p.Type
+	if !p.Default {
+		written = r.rules[p.Source.Rule].Paths[p.Source.Path].Type
+	}
+	switch written {
+	case "":
+		return "no pathType"
+	case p.Type:
+		return "pathType " + written
+	}
+	return fmt.Sprintf("the unknown pathType %.64q", written)
+}
 
 // maxSuggestions is the number of unknown names of one object that are compared with the known ones.
 const maxSuggestions = 10

@@ -48,6 +48,7 @@ type Reader[S any] struct {
 	unknown      int     // counts unknown names, to limit the search for suggestions
 	config       *Config
 	cluster      *ingress.Cluster
+	rules        []ingress.Rule      // of the Ingress that Open was called for
 	ofIngress    map[string]string   // the annotations that Open found on the Ingress
 	readsService bool                // OpenService was called, so a Service's annotations are being read
 	ofServices   []map[string]string // the annotations of those Services of the Ingress that have any
@@ -64,6 +65,7 @@ type found struct {
 // the annotations of the paths' Services, and the second warns about other controllers' guards among them.
 func (r *Reader[S]) Open(in *ingress.Ingress, c *ingress.Cluster) []ingress.PathRule {
 	r.Source, r.ofIngress, r.cluster = in.Source(), in.Annotations, c
+	r.rules = in.Rules
 	r.Budget = budgetOf(in, r.Report, c, r.Table.Name)
 	paths, problems := c.Paths(in)
 	r.Out.Problems = append(r.Out.Problems, problems...)
