@@ -5,13 +5,13 @@ package play
 import (
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/readdress/readdress/cmd/readdress/internal/convert"
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
 	"github.com/readdress/readdress/cmd/readdress/internal/lint"
 	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route/ingress/manifests"
 )
 
 // A Gateway holds the values of the convert command's -gateway and -gateway-class.
@@ -95,13 +95,28 @@ func (c *compiled) migrate(g Gateway) (*Migration, error) {
 			m.Review = append(m.Review, v.Object+": "+strings.Join(v.Review, ", "))
 		}
 	}
-	shown := make(map[string]bool)
-	for _, d := range c.diagnostics {
-		shown[d.Message()] = true
-	}
-	m.Findings = slices.DeleteFunc(result.Findings, func(d lint.Diagnostic) bool {
-		return d.Code == string(convert.CodeDiffers) || shown[d.Message()]
-	})
+	m.Findings = newFindings(result.Findings, c.diagnostics)
 	c.migration = m
 	return m, nil
+}
+
+// newFindings returns the findings that the page does not show yet, each once. It shows a place and no
+// object, so the several routes that one path can become, such as those for a canary, look the same.
+func newFindings(findings, problems []lint.Diagnostic) (list []lint.Diagnostic) {
+	type row struct {
+		at                manifests.Position
+		code, key, detail string
+	}
+	shown := make(map[row]bool)
+	for _, d := range problems {
+		shown[row{d.At, d.Code, d.Key, d.Detail}] = true
+	}
+	for _, d := range findings {
+		r := row{d.At, d.Code, d.Key, d.Detail}
+		if d.Code != string(convert.CodeDiffers) && !shown[r] {
+			list = append(list, d)
+		}
+		shown[r] = true
+	}
+	return list
 }

@@ -171,6 +171,14 @@ func TestMigrate(t *testing.T) {
 	assert.Contains(t, ask(t, s, q).Migration.Output, "gatewayClassName: envoy")
 }
 
+func TestMigrateListsAFindingOnce(t *testing.T) {
+	q := query("", example(t, "canary.yaml"))
+	q.View = "migrate"
+	findings := ask(t, new(Session), q).Migration.Findings
+	require.Len(t, findings, 1)
+	assert.Equal(t, "gateway-approximate", findings[0].Code)
+}
+
 // FuzzAnswer checks that every text gives either a result or an error.
 func FuzzAnswer(f *testing.F) {
 	for _, name := range []string{"canary.yaml", "rules.json", "mesh.yaml"} {
