@@ -1,4 +1,4 @@
-// The JSON that the page exchanges with package play, for the JSDoc comments.
+// The types of the JSDoc comments, first the JSON that the page exchanges with package play.
 // Only the type checker reads this file.
 
 interface Setup {
@@ -12,9 +12,13 @@ interface Setup {
 interface State {
   files: SourceFile[];
   view?: string;
+  url?: string;
   headers?: string;
   [field: string]: unknown;
 }
+
+/** What an entry of the history shows. `error` says why its link could not be read at all. */
+interface Visit { state: State; missing: string[]; error?: string; isLinkUnopened?: boolean }
 
 interface SourceFile { name: string; text: string }
 interface TypedRequest { method?: string; url: string; headers?: string }
@@ -115,6 +119,43 @@ interface Migration {
   assumptions?: string[];
   findings?: Diagnostic[];
 }
+
+/** A key with its value, or text without a key, as outline.js finds it. Places are offsets in the text. */
+interface Field {
+  /** As it is written, with its colon. It is empty if there is none. */
+  key: string;
+  /** The key in lower case, without punctuation. */
+  name: string;
+  /** The value as it is written on the key's line, unless it is in brackets. */
+  scalar: string;
+  bracket?: 'open' | 'closed';
+  start: number;
+  valueStart: number;
+  /** Where the value ends, with all that is below it. */
+  end: number;
+  /** The indentation of its line, including the dashes of a list. */
+  column: number;
+  parent?: Field;
+  /** The nearest ancestor that has a key. */
+  owner?: Field;
+  children: Field[];
+  /** The field that is written next in the same document. */
+  next?: Field;
+  mapping: Mapping;
+  /** Whether it is inside a block scalar. */
+  isInText: boolean;
+}
+
+/** The fields of one object by name. It is ambiguous if some of them may belong to the object beside it. */
+interface Mapping { fields: Map<string, Field>; column: number; isAmbiguous: boolean }
+
+/** Comments that follow each other, and the fields that they come after and before. */
+interface Comments { after?: Field; before?: Field; lines: { start: number; end: number; column: number }[] }
+
+/** Text that a link leaves out. It is certain if it is known to be a Secret's value or a private key. */
+interface Cut { start: number; end: number; replacement: string; isCertain: boolean }
+
+interface LineRange { first: number; last: number }
 
 /** The content of an element. Strings become text, and falsy values are skipped. */
 type Child = Node | string | false | undefined;
