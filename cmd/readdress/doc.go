@@ -78,7 +78,7 @@
 // compares thousands of requests. The option -enforce applies only to Trace.
 //
 // To publish the page on any web host, run this in a clone. The engine then runs in the browser,
-// as 4.2 MB of WebAssembly.
+// as WebAssembly that is a download of about 7.7 MB.
 //
 //	go run ./cmd/readdress/internal/play/static FOLDER
 //
