@@ -6,6 +6,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { extname, resolve } from 'node:path';
 import { createInterface } from 'node:readline';
+import { inflateSync } from 'node:zlib';
 import { chromium } from 'playwright-core';
 
 export const TOOL = resolve('readdress');
@@ -69,6 +70,26 @@ export async function paste(page, selector, text) {
     control.dispatchEvent(new Event('input'));
   }, text);
   await settled(page);
+}
+
+export async function click(page, selector) {
+  await page.click(selector);
+  await settled(page);
+}
+
+export function texts(page, selector) {
+  return page.locator(selector).allTextContents();
+}
+
+export async function copyLink(page) {
+  await page.click('#share');
+  await page.waitForSelector('text=Link copied');
+  return page.evaluate(() => navigator.clipboard.readText());
+}
+
+/** Returns the JSON in a link. */
+export function unpack(url) {
+  return inflateSync(Buffer.from(url.split('#v1.')[1], 'base64url')).toString();
 }
 
 export async function choose(page, label) {

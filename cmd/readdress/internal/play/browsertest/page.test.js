@@ -2,29 +2,16 @@ import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { after, afterEach, before, describe, test } from 'node:test';
-import { deflateSync, gunzipSync, inflateSync } from 'node:zlib';
-import { choose, FORMS, ingress, launch, open, paste, serveStatic, serveTool, settled, TOOL } from './harness.js';
+import { deflateSync, gunzipSync } from 'node:zlib';
+import { choose, click, copyLink, FORMS, ingress, launch, open, paste, serveStatic, serveTool, settled, texts, TOOL, unpack } from './harness.js';
 
 const { examples, maxQuery } = JSON.parse(readFileSync('static/setup.json'));
 mkdirSync('files', { recursive: true });
 for (const { name, text } of examples.flatMap(({ state }) => state.files)) writeFileSync(`files/${name}`, text);
 
 const tool = (args, input) => spawnSync(TOOL, args, { cwd: 'files', input, encoding: 'utf8' });
-const texts = (page, selector) => page.locator(selector).allTextContents();
 const selection = (page) => page.$eval('#text', (area) => area.value.slice(area.selectionStart, area.selectionEnd));
-const unpack = (url) => inflateSync(Buffer.from(url.split('#v1.')[1], 'base64url')).toString();
 const place = (at) => `${at.file}:${at.line}`;
-
-async function click(page, selector) {
-  await page.click(selector);
-  await settled(page);
-}
-
-async function copyLink(page) {
-  await page.click('#share');
-  await page.waitForSelector('text=Link copied');
-  return page.evaluate(() => navigator.clipboard.readText());
-}
 
 async function assertSteps(page, steps) {
   const changes = steps.filter((step) => step.before !== step.after);
@@ -133,6 +120,36 @@ for (const [form, serve] of Object.entries(FORMS)) {
       assert.ok(stderr.includes(` ${await page.inputValue('[name=url]')} differs`), stderr);
       const [today, migrated] = await texts(page, '.pair .outcome');
       assert.notEqual(today, migrated);
+    });
+
+    test('lists a finding once, although its path has three routes', async (t) => {
+      await choose(page, 'Rewrite with a canary');
+      await click(page, 'role=tab[name="Migrate"]');
+      t.after(() => click(page, 'role=tab[name="Trace"]'));
+      assert.deepEqual(await texts(page, '[aria-label=Findings] .detail'), ['a request for the prefix itself becomes /v2 instead of /v2/']);
+    });
+
+    test('points to a slip above the line of a syntax error, as the tool does', async () => {
+      await choose(page, 'Kong');
+      for (const [right, wrong, advice] of [
+        ['  name: shop', '  name shop', 'write a colon after the key on the line above'],
+        ['- host:', '-host:', 'write a space after the dash on the line above'],
+        ['  name: shop', 'name: shop', 'indented more than the one on the line above'],
+      ]) {
+        const text = ingress('shop').replace(right, wrong);
+        await paste(page, '#text', text);
+        const [detail] = await texts(page, '#problems .detail');
+        assert.ok(detail.includes(advice), detail);
+        assert.ok(tool(['lint', '-f', '-'], text).stderr.includes(detail));
+      }
+    });
+
+    test('names a mistyped pathType as it is written', async () => {
+      await choose(page, 'Kong');
+      await paste(page, '#text', ingress('shop').replace('Specific', 'Specfic'));
+      const problems = await page.textContent('#problems');
+      assert.match(problems, /did you mean ImplementationSpecific\?/);
+      assert.doesNotMatch(problems, /Prefix/);
     });
 
     test('keeps bad and oversized text, with a message', async () => {
@@ -283,6 +300,12 @@ test('readdress play loads files and flags', async (t) => {
   await paste(page, '#text', '# mine');
   assert.match(await page.textContent('.outcome'), /still running/);
   assert.deepEqual(page.log.errors, []);
+});
+
+test('the documentation gives the size of the engine', () => {
+  const documented = Number(/about ([\d.]+) MB/.exec(readFileSync('doc.go', 'utf8'))[1]);
+  const size = readFileSync('static/engine.wasm.gz').length / 1e6;
+  assert.ok(Math.abs(size - documented) < size / 10, `write ${size.toFixed(1)} MB in cmd/readdress/doc.go`);
 });
 
 test('the static page recovers from a failed download, and accepts an unpacked engine', async (t) => {

@@ -1,52 +1,52 @@
 // The state as a URL fragment: "#v1." and its JSON, deflated, in base64url.
 
+import { withoutSecrets } from './secrets.js';
+
 const PREFIX = '#v1.';
 const MAX_LENGTH = 500_000; // browsers refuse URLs from about a megabyte
 const MAX_FILES = 5000;
 
-/** @param {string} text */
-function holdsSecret(text) {
-  // A reference to a Secret has the kind too, but it is nested and has no data.
-  const kind = /\bkind["'\\ \t]*:\s*(?:[&!]\S{1,64}\s+)?["'\\]*Secret(?:List)?\b/;
-  const object = /^["']?kind\W+Secret\b|\b(?:data|stringData)["'\\ \t]*:/m;
-  return (kind.test(text) && object.test(text)) || text.includes('PRIVATE KEY-----');
-}
-
 /**
- * Blanks each document that holds a Secret, and keeps the line numbers. Of a List
- * in kubectl's layout it blanks only the item. It works on the text, because a link
- * is also made while the YAML is broken, and would rather remove too much.
- * @param {string} text
+ * Leaves out the password of a URL as it was typed. Its scheme may be missing, the password may
+ * have a slash that is not escaped, and the @ behind it may not have been typed yet.
+ * @param {string} url
  */
-export function withoutSecrets(text) {
-  const blank = (/** @type {string} */ part) => (holdsSecret(part) ? `# A Secret was left out.${part.replace(/[^\n]+/g, '')}` : part);
-  const blankItems = (/** @type {string} */ doc) => doc.split(/^(?=[^\s#])/m).map((part) => (part.startsWith('- ') ? blank(part) : part)).join('');
-  return text.split(/^(---[ \t]*(?:#.*)?\n)/m).map((doc) => blank(blankItems(doc))).join('');
+function withoutPassword(url) {
+  const user = /^\s*(?:[\w+.-]*:?\/\/|https?:\/?)?(?:[^:/?#[]|\[[^\]]*\])*/i.exec(url)?.[0] ?? '';
+  const rest = url.slice(user.length);
+  const isPort = /^:\d*(?:[/?#]|\s*$)/.test(rest);
+  return isPort ? url : user + rest.replace(/^:(?:[^/?#]*(?=@)|[^@]*@[^/?#]*(?=@)|[^@]*(?=@)|[^/?#]*)/, ':omitted');
 }
 
 /**
- * Returns the fragment for a state, and whether it leaves out credentials.
+ * Returns the fragment for a state, whether it leaves out credentials, and the lines where it may leave out more.
  * @param {State} state
  * @param {SourceFile[]} local files that need only be named, as long as they are unedited
  * @param {number} limit the largest size of the JSON in bytes
+ * @param {string[]} missing local files that the page does not have, whose names stay in the link
  */
-export async function encode(state, local, limit) {
+export async function encode(state, local, limit, missing = []) {
   const headers = state.headers?.replace(/^([ \t]*(?:(?:proxy-)?authorization|cookie)[ \t]*:).*/gim, '$1 omitted');
-  let redacted = headers !== state.headers;
-  const files = state.files.map(({ name, text }) => {
+  const url = state.url && withoutPassword(state.url);
+  let redacted = headers !== state.headers || url !== state.url;
+  /** @type {(LineRange & {file: string})[]} */
+  const doubts = [];
+  const present = state.files.map(({ name, text }) => {
     if (local.some((file) => file.name === name && file.text === text)) return { name };
     const safe = withoutSecrets(text);
-    redacted ||= safe !== text;
-    return { name, text: safe };
+    redacted ||= safe.text !== text;
+    for (const range of safe.doubts) doubts.push({ file: name, ...range });
+    return { name, text: safe.text };
   });
+  const files = [...present, ...missing.map((name) => ({ name }))];
   const tooLarge = new Error('This is too large for a link, so reloading the page would lose your edits.');
-  const json = new TextEncoder().encode(JSON.stringify({ ...state, headers, files }));
+  const json = new TextEncoder().encode(JSON.stringify({ ...state, url, headers, files }));
   if (json.length > limit || files.length > MAX_FILES) throw tooLarge;
   const packed = await new Response(new Response(json).body?.pipeThrough(new CompressionStream('deflate'))).arrayBuffer();
   const base64 = btoa(Array.from(new Uint8Array(packed), (byte) => String.fromCharCode(byte)).join(''));
   const fragment = PREFIX + base64.replaceAll('+', '-').replaceAll('/', '_').replaceAll('=', '');
   if (fragment.length > MAX_LENGTH) throw tooLarge;
-  return { fragment, redacted };
+  return { fragment, redacted, doubts };
 }
 
 /** Returns undefined as soon as the text exceeds the limit. @param {string} base64 @param {number} limit */
@@ -80,9 +80,9 @@ function parseState(json) {
 }
 
 /**
- * Reverses encode. Its errors are written for the user.
+ * Reverses encode, and names the local files that the page does not have. Its errors are written for the user.
  * @param {string} fragment @param {SourceFile[]} local @param {number} limit
- * @returns {Promise<State>}
+ * @returns {Promise<{state: State, missing: string[]}>}
  */
 export async function decode(fragment, local, limit) {
   let state;
@@ -94,10 +94,12 @@ export async function decode(fragment, local, limit) {
     throw new Error('This link is damaged or incomplete. Check that all of it was copied.', { cause });
   }
   if (!state) throw new Error(`This link was not opened, because it expands to more than ${limit >> 20} MiB.`);
-  const files = state.files.map(({ name, text }) => {
+  const files = [];
+  const missing = [];
+  for (const { name, text } of state.files) {
     const file = typeof text === 'string' ? { name, text } : local.find((other) => other.name === name);
-    if (!file) throw new Error(`This link names the local file ${name.slice(0, 200)} but does not contain it. Use "Copy link" to share files.`);
-    return file;
-  });
-  return { ...state, files };
+    if (file) files.push(file);
+    else missing.push(name);
+  }
+  return { state: { ...state, files }, missing };
 }

@@ -5,9 +5,11 @@ import { Editor } from './editor.js';
 import { connect } from './engine.js';
 import { decode, encode } from './link.js';
 import { migrateView } from './migrate.js';
+import { notify, withdraw } from './notices.js';
 import { traceView } from './trace.js';
 
 const SAVE_DELAY = 350; // in milliseconds; Safari limits how often the URL may change
+const MAX_NAMED = 10; // how many files or lines a notice lists
 const VIEWS = ['trace', 'migrate'];
 
 const form = /** @type {HTMLFormElement} */ (byId('fields'));
@@ -24,8 +26,12 @@ const editor = new Editor(() => {
   changed();
 });
 
-/** @type {Map<number, State>} By history entry, so that Back also restores what a link leaves out. */
+/** @type {Map<number, Visit>} By history entry, so that Back also restores what a link leaves out. */
 const visited = new Map();
+/** @type {string[]} The local files that the link names, but the page does not have. */
+let missing = [];
+/** Whether the address bar has a link that did not open whole. Such a link is never overwritten. */
+let isLinkUnopened = false;
 let view = VIEWS[0];
 let saveTimer = 0;
 let shownProblems = '';
@@ -43,16 +49,16 @@ async function fetchLocalFiles() {
   try {
     return await fetchJSON(`files.json${location.search}`);
   } catch (error) {
-    notify('error', `Your files were not loaded: ${messageOf(error)}`);
+    notify('server', 'error', `Your files were not loaded: ${messageOf(error)}`);
     return [];
   }
 }
 
-/** @param {'good' | 'warning' | 'error'} tone @param {string} text */
-function notify(tone, text) {
-  const dismiss = el('button.quiet', 'Dismiss');
-  dismiss.onclick = () => fill(byId('notice'), []);
-  fill(byId('notice'), [el(`p.${tone}`, text, dismiss)]);
+/** Joins the first few items, and counts the others. @param {string[]} items */
+function some(items) {
+  const shown = items.slice(0, MAX_NAMED).map((item) => item.slice(0, 200));
+  if (items.length > MAX_NAMED) shown.push(`${items.length - MAX_NAMED} more`);
+  return new Intl.ListFormat('en').format(shown);
 }
 
 /** @returns {State} */
@@ -69,7 +75,7 @@ function setControls(state) {
   }
 }
 
-/** @param {State} state */
+/** Shows a state, without touching the history. @param {State} state */
 function load(state) {
   setControls(state);
   editor.open(state.files);
@@ -78,33 +84,70 @@ function load(state) {
   // Options that affect the result should not be out of sight.
   const hasText = [...byId('options').querySelectorAll('input')].some(({ value }) => value);
   showOptions(state.mode === 'compat' || state.enforce === 'on' || hasText);
-  selectView(Math.max(0, VIEWS.indexOf(state.view ?? '')));
+  showView(Math.max(0, VIEWS.indexOf(state.view ?? '')));
+}
+
+/** Leaves the current link in the history, where Back finds it. */
+function addHistoryEntry() {
+  history.pushState(null, '');
+  isLinkUnopened = false;
+  withdraw('link');
 }
 
 /** Loads a state in a new history entry, so that Back undoes it. @param {State} state */
 function navigate(state) {
-  history.pushState(null, '');
-  fill(byId('notice'), []);
+  addHistoryEntry();
+  withdraw('server');
   load(state);
+  changed();
 }
 
-/** @returns {Promise<State>} */
-async function stateInAddressBar() {
+/** @param {string[]} names */
+function setMissing(names) {
+  missing = names;
+  withdraw('missing');
+  if (!names.length) return;
+  notify('missing', 'error', [
+    `This link names ${count(names.length, 'local file')} that it does not contain: ${some(names)}.`,
+    'For all files, open the URL that readdress play printed, followed by the part of this link from # on.',
+    'To share files, use "Copy link".',
+  ].join(' '));
+}
+
+/** @returns {Promise<Visit>} */
+async function readAddressBar() {
   const initial = { ...setup.options, ...(localFiles.length ? { files: localFiles } : setup.examples[0].state) };
+  if (!location.hash) return { state: initial, missing: [] };
   try {
-    return visited.get(history.state) ?? (location.hash ? await decode(location.hash, localFiles, setup.maxQuery) : initial);
+    const link = await decode(location.hash, localFiles, setup.maxQuery);
+    return { ...link, isLinkUnopened: link.missing.length > 0 };
   } catch (error) {
-    notify('error', messageOf(error));
-    return editor.files.length ? currentState() : initial;
+    const state = editor.files.length ? currentState() : initial;
+    return { state, missing, error: messageOf(error), isLinkUnopened: true };
   }
+}
+
+/** Keeps what the current history entry shows. @param {Visit} visit */
+function remember(visit) {
+  if (history.state === null) history.replaceState(Math.random(), '');
+  visited.set(history.state, visit);
 }
 
 async function restore() {
   clearTimeout(saveTimer);
   result.ariaBusy = 'true';
+  isLinkUnopened = true; // until it has been read
   const { href } = location;
-  const state = await stateInAddressBar();
-  if (href === location.href) load(state);
+  const visit = visited.get(history.state) ?? await readAddressBar();
+  if (href !== location.href) return;
+  isLinkUnopened = visit.isLinkUnopened ?? false;
+  remember(visit);
+  withdraw('link', 'loss', 'copy');
+  if (visit.error) notify('link', 'error', visit.error);
+  setMissing(visit.missing);
+  load(visit.state);
+  if (isLinkUnopened) ask(currentState());
+  else changed();
 }
 
 /** @param {boolean} open */
@@ -114,60 +157,79 @@ function showOptions(open) {
 }
 
 /** @param {number} index */
-function selectView(index) {
+function showView(index) {
   view = VIEWS[index];
   tabs(byId('views'), ['Trace', 'Migrate'], index, selectView);
   byId('panel').scrollTop = 0;
+}
+
+/** @param {number} index */
+function selectView(index) {
+  showView(index);
   changed();
 }
 
 function changed() {
   const state = currentState();
-  if (history.state === null) history.replaceState(Math.random(), '');
-  visited.set(history.state, state);
-  byId('notice').querySelector('.good')?.remove();
+  if (isLinkUnopened) addHistoryEntry();
+  remember({ state, missing });
+  withdraw('copy');
   result.ariaBusy = 'true';
   ask(state);
   clearTimeout(saveTimer);
   saveTimer = setTimeout(save, SAVE_DELAY, state);
 }
 
+/** Says where a link leaves out text that is not plainly a credential, or returns ''. @param {(LineRange & {file: string})[]} doubts */
+function describeDoubts(doubts) {
+  if (!doubts.length) return '';
+  const places = doubts.map(({ file, first, last }) => (first === last ? `${file}:${first}` : `${file}:${first}–${last}`));
+  return `The text at ${some(places)} is left out of the link, because it may belong to a Secret or a private key.`;
+}
+
 /** Local files stay out of the browser's history until they are edited. @param {State} state */
 async function save(state) {
   const url = new URL(location.href);
+  let loss;
   try {
-    url.hash = (await encode(state, localFiles, setup.maxQuery)).fragment;
-    byId('notice').querySelector('.warning')?.remove();
+    const { fragment, doubts } = await encode(state, localFiles, setup.maxQuery, missing);
+    url.hash = fragment;
+    loss = doubts.length > 0 && `${describeDoubts(doubts)} Reloading the page would lose it.`;
   } catch (error) {
     url.hash = '';
-    notify('warning', messageOf(error));
+    loss = messageOf(error);
   }
-  if (visited.get(history.state) === state) history.replaceState(history.state, '', url);
+  if (visited.get(history.state)?.state !== state) return;
+  if (loss) notify('loss', 'warning', loss);
+  else withdraw('loss');
+  history.replaceState(history.state, '', url);
 }
 
 async function share() {
   try {
-    const { fragment, redacted } = await encode(currentState(), [], setup.maxQuery);
+    const { fragment, redacted, doubts } = await encode(currentState(), [], setup.maxQuery);
     await copy(location.origin + location.pathname + fragment, [
       `Link copied. It contains the request and the text of ${count(editor.files.length, 'file')}.`,
-      redacted ? 'Secrets, cookies and Authorization headers were left out.' : '',
+      redacted ? 'The values of Secrets and other credentials were left out.' : '',
+      describeDoubts(doubts),
       setup.wasm ? '' : 'It opens wherever readdress play runs on this port.',
     ].join(' '));
   } catch (error) {
-    notify('warning', messageOf(error));
+    withdraw('loss'); // the user may have dismissed the same words
+    notify('loss', 'warning', messageOf(error));
   }
 }
 
 /** @param {string} text @param {string} confirmation */
 async function copy(text, confirmation) {
+  withdraw('copy');
   try {
     await navigator.clipboard.writeText(text);
-    notify('good', confirmation);
+    notify('copy', 'good', confirmation);
   } catch {
     // Pages on plain HTTP have no clipboard, and users can deny access to it.
-    notify('good', 'The clipboard is not available. Copy the selected text:');
     const field = Object.assign(document.createElement('textarea'), { value: text, rows: 1, readOnly: true, ariaLabel: 'Text to copy' });
-    byId('notice').querySelector('button')?.before(field);
+    notify('copy', 'good', 'The clipboard is not available. Copy the selected text:', field);
     field.focus();
     field.select();
   }
@@ -212,7 +274,10 @@ for (const [label, examples] of Map.groupBy(setup.examples, (example) => example
   const options = examples.map((example) => new Option(example.title, String(setup.examples.indexOf(example))));
   menu.append(Object.assign(el('optgroup', ...options), { label }));
 }
-menu.onchange = () => navigate({ ...setup.examples[Number(menu.value)].state, view });
+menu.onchange = () => {
+  setMissing([]);
+  navigate({ ...setup.examples[Number(menu.value)].state, view });
+};
 for (const control of controls) control.oninput = changed;
 byId('toggle-options').onclick = () => showOptions(Boolean(byId('options').hidden));
 byId('share').onclick = share;
