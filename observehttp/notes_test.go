@@ -294,7 +294,7 @@ func TestRulesOfAllHooksAndHandlersAreInTheirOrder(t *testing.T) {
 }
 
 func TestTheRedirectIsNamed(t *testing.T) {
-	list, err := redirect.Compile([]redirect.Rule{{Path: "/a", To: "/new"}, {Path: "/b", To: "/new"}}, nil)
+	list, err := redirect.Compile([]redirect.Rule{{Path: "^/a$", To: "/new"}, {Path: "^/b$", To: "/new"}}, nil)
 	require.NoError(t, err)
 	for path, want := range map[string]int{"/a": 0, "/b": 1, "/c": -1} {
 		assert.Equal(t, want, observe(t, redirecthttp.Handler(list, nil, nil), get(path)).Redirect)

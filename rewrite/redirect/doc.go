@@ -17,8 +17,8 @@
 // # Limits
 //
 // Each field of a Rule has the [limits of an argument] of a rewrite rule. In [rewrite.Options], Regexp
-// limits each expression, MaxRegexps what one request may spend on all of them, and MaxLength the
-// Location. There are four further limits:
+// limits each expression and the cost of loading them, MaxRegexps what one request may spend on all of them,
+// and MaxLength the Location. Untrusted tightens these for the lists of customers. There are four further limits:
 //
 //   - A List can have 250,000 expressions and 32 MiB, which counts their compiled form too. Unlike in
 //     package rewrite, that also holds for fixed addresses, so about 110,000 rules with a Path such as

@@ -30,9 +30,11 @@ type Rule struct {
 	Host string `json:"host,omitempty" yaml:"host,omitempty"`
 
 	// Path is a regular expression as in [rewrite.RewritePath]. It sees the path without the
-	// query, and matches anywhere in it, so write ^/old$ for a single page. Punctuation that only some clients
-	// escape also matches its escape, so ^/a\(1\)$ matches /a%281%29. That holds outside classes, from the
-	// first slash up to the first repeat, such as .* or \d+.
+	// query, and matches anywhere in it, so write ^/old$ for a single page. If the rule has a To or the status 410,
+	// Compile refuses a Path such as /old, which begins with a slash and has no operator but dots.
+	//
+	// Punctuation that only some clients escape also matches its escape, so ^/a\(1\)$ matches /a%281%29. That holds
+	// outside classes, from the first slash up to the first repeat, such as .* or \d+.
 	Path string `json:"path,omitempty" yaml:"path,omitempty"`
 
 	// Unless has expressions like Path, none of which may match. It replaces a negative lookahead.

@@ -52,7 +52,7 @@
 //
 // These functions are meant for configuration time. They allocate, and their
 // results are safe for concurrent use. Their time is linear in the number of objects,
-// but a single hostile regular expression can take seconds.
+// but a few kilobytes of hostile regular expressions can take seconds.
 //
 // Packages gateway and contour translate HTTPRoutes and HTTPProxies. HTTPRoutes
 // need a separate table, because they match hosts with different

@@ -31,10 +31,11 @@ func withRedirects(file []byte, next http.Handler) (http.Handler, error) {
 	}
 	list, err := redirect.Compile(rules, nil)
 	if err != nil {
-		return nil, err // names every faulty rule, counting from 0
+		return nil, rewriteyaml.Locate(err, "redirects.yaml", file, "") // names the line of each faulty rule
 	}
-	for _, warning := range list.Lint() {
-		log.Print(warning)
+	warnings := rewriteyaml.Locate(list.Lint(), "redirects.yaml", file, "")
+	if warnings != nil {
+		log.Print(warnings)
 	}
 	return redirecthttp.Handler(list, nil, next), nil
 }
