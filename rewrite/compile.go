@@ -71,7 +71,8 @@ func (p *preparer) compile(rules []Rule) (*Program, error) {
 	for _, h := range Hooks() {
 		hook := &prog.hooks[h.index()]
 		hook.program, hook.allowedHosts, hook.maxLength = prog, p.allowedHosts, prog.MaxLength()
-		hook.alone.hook, hook.name, hook.isUntrusted = hook, h, p.opts.Untrusted
+		hook.alone.hook, hook.name = hook, h
+		hook.isUntrusted = p.opts.Untrusted
 		n := 0
 		for n < len(steps) && rules[steps[n].rule].Hook == h {
 			n++

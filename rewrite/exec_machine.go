@@ -3,6 +3,7 @@ package rewrite
 // The machine, which interprets the hooks that the walk and the shortcuts in Apply cannot run.
 
 import (
+	"math"
 	"strings"
 
 	"github.com/readdress/readdress/internal/match/automata"
@@ -189,6 +190,16 @@ func (m *machine) replace(in *inst, sub *substitution, d *draft, matches []int) 
 
 // rebase makes path the base.
 func (m *machine) rebase(path string) { m.base, m.off = path, 0 }
+
+// intermediateLimit returns the length limit for a path or query that later rules may still shorten.
+// It exists only to bound memory. Sums of a few such limits do not overflow.
+func (hook *hookProgram) intermediateLimit() int {
+	limit := min(hook.maxLength, math.MaxInt/8)
+	if hook.isUntrusted {
+		return limit
+	}
+	return max(limit, defaultMaxLength)
+}
 
 // firstSegment returns the first segment of path, if a slash follows it. If
 // midSegment is set, path starts inside that segment and not at its slash.

@@ -2,8 +2,6 @@ package rewrite
 
 // What Options.Untrusted refuses. The budget for loading is in package regex.
 
-import "math"
-
 // untrustedMaxLength is the default of Options.MaxLength for untrusted rules.
 const untrustedMaxLength = 16 << 10
 
@@ -17,21 +15,12 @@ func (p *preparer) checkUntrusted(s *step, h Hook) {
 	if s.touches()&(HostChanged|SchemeChanged) != 0 {
 		p.failf("", "these rules may change only the path and the query: to send visitors to another host, port or scheme, write a redirect")
 	}
-	// Without such text, the final check refuses every dot-segment that the request did not have.
+	// Apply refuses a dot-segment that a rewrite has made, unless the rule's own text spells it, as /..%2Fbank does.
+	// So refusing such text here leaves no way to make one.
 	if s.maySpell() {
 		p.failf("", "the new path may have a segment of dots, such as ..%%2F or ..; which some servers read as the folder above: "+
 			"write the path that is meant, without such a segment")
 	}
-}
-
-// intermediateLimit returns the length limit for a path or query that later rules may still shorten.
-// It exists only to bound memory. Sums of a few such limits do not overflow.
-func (hook *hookProgram) intermediateLimit() int {
-	limit := min(hook.maxLength, math.MaxInt/8)
-	if hook.isUntrusted {
-		return limit
-	}
-	return max(limit, defaultMaxLength)
 }
 
 // mayBuild reports whether the machine may put together a path of n bytes that prefix actions have

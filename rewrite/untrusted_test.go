@@ -193,3 +193,14 @@ func TestNoUntrustedProgramLeadsARequestOutOfItsHostOrFolder(t *testing.T) {
 	}
 	assert.Greater(t, changed, 5000)
 }
+
+// A customer's rules may change the path and the query, but cannot lead to another customer.
+func ExampleOptions_untrusted() {
+	_, err := rewrite.Compile([]rewrite.Rule{
+		{Action: rewrite.RewritePath(`^/(\d{4})/(.*)`, "/archive/$1/$2")},
+		{Action: rewrite.SetHost("bank.example")},
+	}, &rewrite.Options{Untrusted: true})
+	fmt.Println(err)
+	// Output:
+	// rewrite: rule 1: SetHost: these rules may change only the path and the query: to send visitors to another host, port or scheme, write a redirect
+}

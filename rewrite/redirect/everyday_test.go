@@ -96,7 +96,7 @@ func TestHeavyEscapesOfAQueryCountTowardsTheBudgetButNotTheSizeOfAList(t *testin
 		rules[i] = redirect.Rule{Path: "^/a$", Query: []string{fmt.Sprintf(`(?i)q%d=[\w äöüßéèêàç€–]{1,255}$`, i)}, To: "/b"}
 	}
 	_, err := redirect.Compile(rules, nil)
-	assert.ErrorContains(t, err, `rule 60: query[0]: "(?i)q60=`)
+	assert.ErrorContains(t, err, `rule 57: query[0]: "(?i)q57=`)
 	_, err = redirect.Compile(rules, &rewrite.Options{Regexp: rewrite.RegexpLimits{Instructions: 4096}})
 	assert.NoError(t, err)
 }

@@ -43,7 +43,7 @@ import (
 // It takes time about linear in the size of the rules. To that end, the searches for loops and for hidden
 // rules each stop at a limit on their work for the whole list. Real lists stay far below it, but one whose
 // expressions are very costly to match can reach it. Lint then misses the rest of those findings, and says
-// so once if that may have hidden a loop.
+// so once if that may have hidden a loop. For an untrusted list, these limits stop growing at 64 KiB.
 //
 // Test the length of the result, because an error that holds an empty RuleErrors is not nil.
 func (l *List) Lint() rewrite.RuleErrors {

@@ -123,8 +123,9 @@ func (l *locator) nameOf(index cause.Rule) string {
 	if l.list.Item(i) == nil {
 		return index.String()
 	}
-	before, at, after := l.file.ItemPosition(l.list, i-1), l.file.ItemPosition(l.list, i), l.file.ItemPosition(l.list, i+1)
-	if before.Line == at.Line || after.Line == at.Line {
+	at := l.file.ItemPosition(l.list, i)
+	sharesLine := func(other int) bool { return l.file.ItemPosition(l.list, other).Line == at.Line }
+	if sharesLine(i-1) || sharesLine(i+1) {
 		return fmt.Sprintf("the rule on line %d at column %d", at.Line, at.Column)
 	}
 	return fmt.Sprintf("the rule on line %d", at.Line)

@@ -7,12 +7,13 @@ package regex
 // estimated from the text, and charged before it begins.
 
 import (
+	"fmt"
 	"strings"
 
 	"github.com/readdress/readdress/internal/faults/cause"
 )
 
-// The documentation of rewrite.RegexpLimits and the message in Pricer.charge repeat these numbers.
+// The documentation of rewrite.RegexpLimits repeats these numbers.
 const (
 	loadBudget = 650_000
 	// earnedPerByte is added to the budget for each byte of an expression. Ordinary expressions earn more than
@@ -20,8 +21,7 @@ const (
 	earnedPerByte = 16
 )
 
-// earn adds the bytes of an expression to the budget. Untrusted ones earn nothing, since the aliases
-// of YAML can repeat text for free.
+// earn adds the bytes of an expression to the budget. Untrusted ones earn nothing.
 func (p *Pricer) earn(text string) {
 	if !p.Untrusted {
 		p.spent -= earnedPerByte * int64(len(text))
@@ -36,60 +36,21 @@ func (p *Pricer) charge(written string, cost int) error {
 		return nil
 	}
 	// A table goes on without the refused route. From here on, it takes the expressions that pay for themselves.
-	p.spent, p.hasRefused = loadBudget, true
-	const tooCostly = "%s is too costly to load, together with the expressions before it: the limit is 650,000 instructions%s; " +
+	p.spent = loadBudget
+	p.hasRefused = true
+	const tooCostly = "%s is too costly to load, together with the expressions before it: the limit is %d,000 instructions%s; " +
 		`write fewer expressions, or fewer counted repeats such as {1,255}, Unicode classes such as \pL, and groups inside each other`
 	if p.Untrusted {
-		return cause.Unsupportedf(tooCostly, quote(written), "")
+		return cause.Unsupportedf(tooCostly, quote(written), loadBudget/1000, "")
 	}
-	err := cause.Unsupportedf(tooCostly, quote(written), ", and 16 more for each of their bytes")
+	earnings := fmt.Sprintf(", and %d more for each of their bytes", earnedPerByte)
+	err := cause.Unsupportedf(tooCostly, quote(written), loadBudget/1000, earnings)
 	return &cause.InGo{Err: err, Remedy: "set Options.Regexp.Instructions, which lifts this limit"}
-}
-
-// The limit on the text of untrusted rules. The documentation of rewrite.Options repeats these numbers.
-const (
-	maxUntrustedText = 1 << 20
-	textOfARule      = 32 // so that rules without text are limited too
-)
-
-// UntrustedLintBytes is how many bytes of untrusted rules earn work for Lint. That is enough for 15,000
-// ordinary redirects, whereas costly ones could use up any amount.
-const UntrustedLintBytes = 64 << 10
-
-var errTooMuchText = cause.Unsupportedf("the rules up to this one are too long: the limit is 1 MiB, in which each rule counts %d bytes "+
-	"more than its text; write fewer or shorter rules", textOfARule)
-
-// CountRule adds up the texts of untrusted rules, and returns an error for the rule that passes their limit.
-func (p *Pricer) CountRule(texts ...string) error {
-	if !p.Untrusted {
-		return nil
-	}
-	p.text += textOfARule
-	for _, text := range texts {
-		p.text += len(text)
-		if p.text > maxUntrustedText { // many texts can share their bytes, and so overflow the sum
-			break
-		}
-	}
-	if p.text <= maxUntrustedText {
-		return nil
-	}
-	p.hasRefused = true
-	return errTooMuchText
 }
 
 // HasRefused reports whether an expression or a rule has exceeded a limit that all of them share. A caller that
 // needs all of them stops then.
 func (p *Pricer) HasRefused() bool { return p.hasRefused }
-
-// Reuse charges for a further use of e, which has been priced before. Only untrusted expressions pay for that.
-// They are compiled once, but can enter the filter of each of thousands of hosts.
-func (p *Pricer) Reuse(e *Expr, price Price) error {
-	if !p.Untrusted {
-		return nil
-	}
-	return p.charge(e.text, price.Instructions)
-}
 
 // bytesPerUnit prices the length of an expression that has grown by its escapes, which can make it a hundred times as long.
 const bytesPerUnit = 4

@@ -74,6 +74,16 @@ func TestEscapesAreChargedEvenIfNothingRepeatsThem(t *testing.T) {
 	}
 }
 
+func TestAnExpressionThatIsTooLargePaysForBeingCounted(t *testing.T) {
+	for _, load := range []func(*Pricer, string) error{loadPath, loadQuery} {
+		p := Pricer{Untrusted: true}
+		err := load(&p, `.{0,999}.{0,999}.{0,999}`)
+		require.ErrorContains(t, err, "compiles to 5996 instructions")
+		assert.NotContains(t, err.Error(), "Options")
+		assert.EqualValues(t, 5996, p.spent)
+	}
+}
+
 func TestWhatLiftsTheBudget(t *testing.T) {
 	const ordinary, costly = `^/a/(\d+)$`, `^/x{1000}`
 	lifted := Limits{Instructions: 4096}

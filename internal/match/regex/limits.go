@@ -67,7 +67,7 @@ type Pricer struct {
 	Cache     *Cache // may be nil
 
 	spent      int64 // of that budget, less what the expressions have earned
-	text       int   // what CountRule has counted
+	text       int64 // what CountRule has counted
 	hasRefused bool
 }
 
@@ -75,7 +75,7 @@ type Pricer struct {
 // fold is set. A syntax error wraps a *syntax.Error.
 func (p *Pricer) Parse(text string, fold bool) (*Expr, error) {
 	if most := p.OrDefaults().PatternBytes; len(text) > most {
-		return nil, raisable("PatternBytes", "%s is %d bytes long: at most %d; write a shorter expression", quote(text), len(text), most)
+		return nil, p.raisable("PatternBytes", "%s is %d bytes long: at most %d; write a shorter expression", quote(text), len(text), most)
 	}
 	p.earn(text)
 	err := p.charge(text, parseCost(text, fold))
@@ -134,15 +134,11 @@ const countedExcess = 4096
 // Price returns the price of e, or an error if it is too large. anchors is how many of ^ and $ the caller
 // will put around e, each of which takes an instruction.
 func (p *Pricer) Price(e *Expr, anchors int) (Price, error) {
-	price, err := p.price(e, anchors)
-	if err != nil {
-		return price, err
-	}
-	return price, p.charge(e.writtenText(), price.Instructions)
+	return p.priceWithin(p.Limits, e, anchors)
 }
 
-// price is Price without the budget for loading.
-func (l Limits) price(e *Expr, anchors int) (Price, error) {
+// priceWithin is Price with other limits for the one expression.
+func (p *Pricer) priceWithin(l Limits, e *Expr, anchors int) (Price, error) {
 	const tooLarge = "%s compiles to %d instructions%s: at most %d; write a simpler expression or smaller repeats, such as + for {1,255}"
 	wantsLarge := l.Instructions > 0
 	l = l.OrDefaults()
@@ -155,12 +151,16 @@ func (l Limits) price(e *Expr, anchors int) (Price, error) {
 	}
 	// Counting exactly expands the repeats, which takes memory, so a lower bound refuses huge ones first.
 	if least := leastInstructions(e.tree); least-l.Instructions > countedExcess {
-		return Price{}, raisable("Instructions", tooLarge, quote(text), least, " or more"+counting, l.Instructions)
+		return Price{}, p.raisable("Instructions", tooLarge, quote(text), least, " or more"+counting, l.Instructions)
 	}
-	own := e.Instructions() // without the anchors
+	own := e.Instructions()    // without the anchors
+	err := p.charge(text, own) // even if e is too large, since counting them has been work
+	if err != nil {
+		return Price{}, err
+	}
 	n := own + anchors
 	if n > l.Instructions {
-		return Price{}, raisable("Instructions", tooLarge, quote(text), n, counting, l.Instructions)
+		return Price{}, p.raisable("Instructions", tooLarge, quote(text), n, counting, l.Instructions)
 	}
 	if n <= small.Instructions || wantsLarge {
 		return Price{Instructions: own, Budget: l.Budget, PerByte: own, CoveredBytes: l.Budget / n}, nil
@@ -203,7 +203,7 @@ const roomInQueries = 16
 // PriceForQueries is Price for an expression that is matched against queries. It also returns the expression
 // that does so; see Expr.queryText.
 func (p *Pricer) PriceForQueries(e *Expr) (spelled *Expr, price Price, err error) {
-	price, err = p.price(e, 0)
+	price, err = p.Price(e, 0)
 	if err != nil {
 		return e, price, err
 	}
@@ -211,17 +211,18 @@ func (p *Pricer) PriceForQueries(e *Expr) (spelled *Expr, price Price, err error
 	if err == nil && spelled != e {
 		roomy := p.OrDefaults()
 		roomy.Instructions = min(roomy.Instructions, math.MaxInt32/roomInQueries) * roomInQueries
-		price, err = roomy.price(spelled, 0)
-	}
-	if err == nil {
-		err = p.charge(e.text, price.Instructions)
+		price, err = p.priceWithin(roomy, spelled, 0)
 	}
 	return spelled, price, err
 }
 
 // raisable returns the error for a limit that an option raises.
-func raisable(option, format string, args ...any) error {
-	return &cause.InGo{Err: cause.Unsupportedf(format, args...), Remedy: "raise Options.Regexp." + option}
+func (p *Pricer) raisable(option, format string, args ...any) error {
+	err := cause.Unsupportedf(format, args...)
+	if p.Untrusted { // their author cannot set options
+		return err
+	}
+	return &cause.InGo{Err: err, Remedy: "raise Options.Regexp." + option}
 }
 
 // mostQuoted is how many bytes of an expression an error repeats.

@@ -124,7 +124,10 @@ func newRedirect(r sheet.Row) (*redirect, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &redirect{line: r.Line, status: code, isDefault: r.Status == "", from: from, to: to, location: to.String(), arrival: arrivalAt(to)}, nil
+	return &redirect{
+		line: r.Line, status: code, isDefault: r.Status == "",
+		from: from, to: to, location: to.String(), arrival: arrivalAt(to),
+	}, nil
 }
 
 func parseStatus(cell string) (int, error) {

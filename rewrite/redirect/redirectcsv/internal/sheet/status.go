@@ -1,7 +1,13 @@
 package sheet
 
 // This file finds the status of a row. It can be a number, a word such as "temporary", or a flag:
-// true or false in a column with a name such as "permanent".
+// true or false in a column with a name such as "permanent" (flags.go). Three tests tell which column has numbers:
+//
+//	cell            isStatus  isPlainStatus  isFaultyStatus
+//	301             yes       yes            no
+//	Rebrand (301)   yes       no             no
+//	R=302, Found    no        no             yes
+//	SKU-17          no        no             no
 
 import (
 	"cmp"
@@ -26,7 +32,7 @@ func isGone(cell string) bool { return strings.HasPrefix(cell, "410") && isStatu
 var statusWord = regexp.MustCompile(`(?i)^(?:moved )?(temp|perm)(?:orary|orarily|anent|anently)?(?: redirect)?$`)
 
 const (
-	statusNumber = `(?:3[0o]\d|410)(?:[.,]\d+)?`
+	statusNumber = `(?:3[0o]\d|410)(?:[.,]\d+)?` // also with the letter o for a zero
 	statusPhrase = `found|gone|see.?other|temp(?:or\pL+)?|perm(?:anen\pL+)?`
 	statusFiller = `http(?:/[\d.]+)?|status|code|redirect(?:ion)?|moved?|r|[^\pL\d]`
 	apacheFlags  = `l|nc|ne|qsa`
@@ -77,7 +83,9 @@ func (c columns) statusOf(r row) (string, error) {
 // recognised, a column with a name such as "hits" is not taken, because its 301 may be any number.
 // words is the column that says temporary or permanent, or none.
 func (s sheet) guessStatus(isRecognised bool, words int) int {
-	statuses, plain, filled := s.count(isStatus), s.count(isPlainStatus), s.count(isFilled)
+	statuses := s.count(isStatus)
+	plain := s.count(isPlainStatus)
+	filled := s.count(isFilled)
 	faulty := none
 	for column := range len(filled) {
 		name := s.header.cell(column)
@@ -121,37 +129,4 @@ func (s sheet) wordColumn() int {
 		}
 	}
 	return none
-}
-
-// A flag is a column that says true or false in place of a status.
-type flag struct {
-	column      int
-	name        string
-	isTemporary bool // true means temporary, and not permanent
-}
-
-// flagName matches the letters of the name of a flag, such as "permanent", "isTemporary" or "Permanent redirect (Y/N)".
-var flagName = regexp.MustCompile(`^(?:is|moved|redirect)*(?:permanent|permanently|(temporary|temporarily))(?:redirect)?(?:yn|yesno|truefalse)?$`)
-
-func (s sheet) flagColumns(c columns) (flags []flag) {
-	for column, name := range s.header.cells {
-		match := flagName.FindStringSubmatch(lettersOf(name))
-		if match != nil && !c.isRead(column) {
-			flags = append(flags, flag{column, name, match[1] != ""})
-		}
-	}
-	return flags
-}
-
-// saysTemporary reads a cell of f. An empty one says nothing, like an empty status.
-func (f flag) saysTemporary(cell string) (bool, error) {
-	switch strings.ToLower(cell) {
-	case "":
-		return false, nil
-	case "true", "yes", "y", "on", "1":
-		return f.isTemporary, nil
-	case "false", "no", "n", "off", "0":
-		return !f.isTemporary, nil
-	}
-	return false, fmt.Errorf("%.128q in the column %.128q is neither true nor false: write one of those, or put a number in a column status", cell, f.name)
 }
