@@ -45,19 +45,28 @@ func (f *File) adviceAbove(problem string, line int) string {
 	if above < line-1 {
 		place = fmt.Sprintf("the line that is %d lines above", line-above)
 	}
-	cause := f.withoutComment(above)
-	column := len(beforeKey.FindString(cause))
+	return adviceOn(f.withoutComment(above), place, problem, indent)
+}
+
+// adviceOn returns what to correct in textAbove, which is at place, or "". indent is that of the line with the problem.
+func adviceOn(textAbove, place, problem string, indent int) string {
+	column := len(beforeKey.FindString(textAbove))
+	hasKey := beginsWithKey.MatchString(textAbove)
+	lacksColon := !hasKey && beginsWithWord.MatchString(textAbove)
 	switch {
-	case column > indent: // it is this line that is indented too little
+	case column > indent: // it is the line with the problem that is indented too little
 		return ""
-	case gluedDash.MatchString(cause):
+	case gluedDash.MatchString(textAbove): // "-host: a"
 		return "write a space after the dash on " + place
-	case problem == noDash:
+	case problem == noDash: // "l:" above "  - a" and "  b: c"
 		return indentLikeItems + ", or indent the key on " + place + " like this one"
-	case !beginsWithKey.MatchString(cause) && beginsWithWord.MatchString(cause):
+	case lacksColon && indent == 0: // "apiVersion v1"
 		return "write a colon after the key on " + place
-	case beginsWithKey.MatchString(cause) && column < indent && !opensBlock.MatchString(cause):
-		return "this key is indented more than the one on " + place + ", which has a value: indent the two alike"
+	case lacksColon: // "name shop", or "- a.example" above a key that belongs beside its list
+		return "write a colon after the key on " + place + "; if that line has only a value, indent this one less"
+	case hasKey && column < indent && !opensBlock.MatchString(textAbove): // "a: b" above "  c: d"
+		return "this key is indented more than the one on " + place + ", which has a value: indent the two alike, " +
+			"or put that value in quotes if it goes on here"
 	}
 	return ""
 }

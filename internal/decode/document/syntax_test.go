@@ -62,35 +62,38 @@ func TestSyntax(t *testing.T) {
 // The advice names a line above only if the fault is there.
 func TestSyntaxPointsAbove(t *testing.T) {
 	const (
-		colon  = "write a colon after the key on the line above"
+		orLess = "; if that line has only a value, indent this one less"
+		colon  = "write a colon after the key on the line above" + orLess
 		dash   = "write a space after the dash on the line above"
-		indent = "this key is indented more than the one on the line above, which has a value: indent the two alike"
+		indent = "this key is indented more than the one on the line above, which has a value: indent the two alike, " +
+			"or put that value in quotes if it goes on here"
 		quotes = "put a string with a colon in quotes, or correct the indentation"
 		own    = "indent this line like the keys beside it, and write nothing after a closing quote"
 	)
 	for document, want := range map[string]string{
-		"m:\n  name shop\n  b: c\n":             colon,
-		"m:\n  name shop # a: b\n  b: c\n":      colon,
-		"m:\n  name \"shop\"\n  \"b\": c\n":     colon,
-		"apiVersion v1\nkind: x\n":              colon,
-		"m:\n  labels\n    b: c\n":              colon,
-		"m:\n  rules\n  - host: a\n":            colon,
-		"l:\n- host a\n  http:\n":               colon,
-		"m:\n  name shop\n\n  # a\n  b: c\n":    "write a colon after the key on the line that is 3 lines above",
-		"l:\n- hosts\n  - a\n  secretName: b\n": "write a colon after the key on the line that is 2 lines above",
-		"l:\n  -host: a\n    http:\n":           dash,
-		"l:\n-host: \"a\"\n  http:\n":           dash,
-		"l:\n-hosts:\n  - a\n  b: c\n":          "write a space after the dash on the line that is 2 lines above",
-		"m:\nl:\n  - a\n  b: c\n":               indentLikeItems + ", or indent the key on the line that is 2 lines above like this one",
-		"m:\nname: shop\n  b: c\n":              indent,
-		"m:\n name: \"shop\"\n  b: c\n":         indent,
-		"l:\n- a: b\n   c: d\n":                 indent,
-		"m:\n  a: b\n  c: d: e\n":               quotes,
-		"m:\n  a: b\n    and then: c\n":         quotes,
-		"m:\n  a: |\n    text\n b: c\n":         own,
-		"m:\n  l:\n  - a\n b: c\n":              own,
-		"m:\n  a: [\n    b\n  ]\n   c: d\n":     own,
-		"m:\n  a: b\n  c: \"d\" e\n":            own,
+		"m:\n  name shop\n  b: c\n":                  colon,
+		"m:\n  name shop # a: b\n  b: c\n":           colon,
+		"m:\n  name \"shop\"\n  \"b\": c\n":          colon,
+		"apiVersion v1\nkind: x\n":                   strings.TrimSuffix(colon, orLess),
+		"hosts:\n  - a.example\n    secretName: x\n": colon,
+		"m:\n  labels\n    b: c\n":                   colon,
+		"m:\n  rules\n  - host: a\n":                 colon,
+		"l:\n- host a\n  http:\n":                    colon,
+		"m:\n  name shop\n\n  # a\n  b: c\n":         "write a colon after the key on the line that is 3 lines above" + orLess,
+		"l:\n- hosts\n  - a\n  secretName: b\n":      "write a colon after the key on the line that is 2 lines above" + orLess,
+		"l:\n  -host: a\n    http:\n":                dash,
+		"l:\n-host: \"a\"\n  http:\n":                dash,
+		"l:\n-hosts:\n  - a\n  b: c\n":               "write a space after the dash on the line that is 2 lines above",
+		"m:\nl:\n  - a\n  b: c\n":                    indentLikeItems + ", or indent the key on the line that is 2 lines above like this one",
+		"m:\nname: shop\n  b: c\n":                   indent,
+		"m:\n name: \"shop\"\n  b: c\n":              indent,
+		"l:\n- a: b\n   c: d\n":                      indent,
+		"m:\n  a: b\n  c: d: e\n":                    quotes,
+		"m:\n  a: b\n    and then: c\n":              quotes,
+		"m:\n  a: |\n    text\n b: c\n":              own,
+		"m:\n  l:\n  - a\n b: c\n":                   own,
+		"m:\n  a: [\n    b\n  ]\n   c: d\n":          own,
+		"m:\n  a: b\n  c: \"d\" e\n":                 own,
 	} {
 		for _, text := range []string{document, strings.ReplaceAll(document, "\n", "\r\n")} {
 			_, err := Parse("f", []byte(text))
