@@ -33,8 +33,17 @@ test('a link leaves out the password of the URL, and nothing else of it', async 
       assert.equal((await decode(fragment, [], LIMIT)).state.url, form.replace('PASSWORD', 'omitted'));
     }
   }
+  for (const form of ['https://me:PASSWORD@shop.example/a@b.example', 'curl "https://me:PASSWORD@shop.example"', 'https://https://me:PASSWORD@a.example']) {
+    for (const password of ['hunter2', '2024#pw', '12/pw', 'p@ss#1', 'p@ss/w']) {
+      const { fragment } = await encode({ url: form.replace('PASSWORD', password), files: [] }, [], LIMIT);
+      assert.equal((await decode(fragment, [], LIMIT)).state.url, form.replace('PASSWORD', 'omitted'));
+    }
+  }
   assert.equal((await encode({ url: 'https://me:hunter2', files: [] }, [], LIMIT)).redacted, true, 'before the @ is typed');
-  for (const url of ['https:', 'https://h:', 'h:80/a@b', 'http://me@h:80/a@b', 'http://[::1]:80/a@b', 'me@[::1]/', 'h/a:b@c', 'h?a=http://b:c@d', '/a:b']) {
+  for (const url of [
+    'https:', 'https://h:', 'h:80/a@b', 'http://me@h:80/a@b', 'http://[::1]:80/a@b', 'me@[::1]/', 'h/a:b@c', 'h?a=http://b:c@d', '/a:b',
+    'shop.example:8080/users/me@b.example', 'http://localhost:8080/me@b.example', 'web:80/@scope.js', '"http://web:80"',
+  ]) {
     assert.equal((await encode({ url, files: [] }, [], LIMIT)).redacted, false, url);
   }
 });

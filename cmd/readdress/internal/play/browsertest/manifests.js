@@ -17,7 +17,10 @@ const indent = (text, prefix) => text.replace(/^(?=.)/gm, prefix);
 const sorted = (object) => Object.fromEntries(Object.entries(object).sort(([a], [b]) => a.localeCompare(b)));
 
 function secret(random) {
-  const values = ['zqzq', 'zqzq==', 'zqzq: zqzq #zqzq', '{zqzq, "zqzq"]', 'admin:zqzq\n---\n# zqzq\nzqzq\n', '&zqzq', '{"a": "zqzq"}\n'];
+  const values = [
+    'zqzq', 'zqzq==', 'zqzq: zqzq #zqzq', '{zqzq, "zqzq"]', 'admin:zqzq\n---\n# zqzq\nzqzq\n', '&zqzq', '{"a": "zqzq"}\n',
+    '!zqzq\n', 'db {\n  zqzq;\n}\n',
+  ];
   const data = Object.fromEntries(['password', 'tls.key', 'auth'].slice(random(3)).map((key) => [key, pick(random, values)]));
   const object = { apiVersion: 'v1', kind: 'Secret', metadata: { name: 'login' }, type: 'Opaque', [pick(random, ['data', 'stringData'])]: data };
   if (random(4) === 0) object.metadata.annotations = { 'kubectl.kubernetes.io/last-applied-configuration': `${JSON.stringify(sorted(object))}\n` };
@@ -30,7 +33,7 @@ function ingress(random) {
   return {
     apiVersion: 'networking.k8s.io/v1',
     kind: 'Ingress',
-    metadata: { name: 'shop', labels: { data: 'public' }, annotations: { 'nginx.ingress.kubernetes.io/server-snippet': snippet } },
+    metadata: { name: 'shop', labels: { kind: 'web', data: 'public' }, annotations: { 'nginx.ingress.kubernetes.io/server-snippet': snippet } },
     spec: { tls: [{ secretName: 'login' }], rules: [{ host: 'shop.example', http: { paths: [path] } }] },
   };
 }

@@ -38,6 +38,12 @@ test('values and private keys are left out, and the objects beside them stay', (
     'data: # hunter2\n# hunter2\n  a: b # hunter2\n  # c: hunter2\n#  d: hunter2\n',
     'stringData:\n  a: "hunter2\n    hunter2"\n  b: |\nhunter2\n',
     'kind: List\nitems:\n- kind: Secret\n  stringData:\n    a: |\nhunter2\nb: hunter2\n',
+    'kind: List\nitems:\n- kind: Secret\n  data:\na: hunter2\n    b: hunter2\n',
+    'kind: Secret\nstringData:\n  a: |\n    !hunter2\n  b: |\n    - &hunter2\n',
+    'kind: Secret\nstringData:\n  a: |\n    b\n---\n    hunter2\n  c: hunter2\n',
+    'kind: Secret\n# echo -n hunter2 | base64\ndata:\n  a: b\n',
+    '{"kind":"Secret","metadata":{"name":"a"},"data":{"a"\n: "hunter2"}}\n',
+    '{"kind":"Secret","metadata":{"name":"a"},"data":{"pass\nword": "hunter2"}}\n',
     'kind: ConfigMap\nstringData:\n  a: hunter2\n',
     'kind: ConfigMap\nmetadata: {name: a}\ndata: {a: hunter2}\nkind: Secret\n',
     'apiVersion: v1\ndata: {a: hunter2}\nkind: ConfigMap\napiVersion: v1\ndata: {}\n',
@@ -70,6 +76,11 @@ test('a Secret keeps all but its values', () => {
   assert.deepEqual(withoutSecrets(text), { text: safe, doubts: [] });
 });
 
+test('a block scalar goes with its last line, so that the file stays valid', () => {
+  const text = 'kind: Secret\nstringData:\n  a: |\n    db {\n      b;\n    }\ntype: Opaque\n';
+  assert.deepEqual(withoutSecrets(text), { text: 'kind: Secret\nstringData:\n  a: "omitted"\n\n\n\ntype: Opaque\n', doubts: [] });
+});
+
 test('text without a Secret stays as it is', () => {
   for (const text of [
     'data: {a: b}\n"kind": \'ConfigMap\' # the options\n',
@@ -77,6 +88,8 @@ test('text without a Secret stays as it is', () => {
     '# Data\n# center\n\n# kind: Secret is what the next line needs\n# to be read at all.\nkind: Ingress\n',
     'kind: ReferenceGrant\nspec:\n  to:\n  - group: ""\n    kind: Secret\n    name: a\n',
     '[{"action": {"setQuery": {"data": "a"}}}]',
+    'kind: ConfigMap\ndata:\n  kind: a\n  data: b\n  c: d\n',
+    '- {url: /, backends: {data: 70, metadata: 20, web: 10}}\n',
     '- {path: /data, upstream: "data:80"}\n',
   ]) {
     assert.deepEqual(withoutSecrets(text), { text, doubts: [] });
@@ -88,6 +101,7 @@ test('the lines are named where more than the values of a Secret may be gone', (
     ['kind: ConfigMa\ndata:\n  a: b\n  c: d\n', 3, 4],
     ['kind: Secret\ndata:\n  a: b\n    kind: Ingress\n    spec: {}\n', 3, 5],
     ['kind: Secret\ndata: {a: b,\nkind: Ingress\n', 2, 3],
+    ['kind: Secret\nmetadata:\n  annotations:\n    note: "Customer data: keep"\n', 4, 4],
     ['a: |\n  -----BEGIN PRIVATE KEY-----\n  b\n  return 403;\nc: d\n', 2, 4],
   ]) {
     assert.deepEqual(withoutSecrets(text).doubts, [{ first, last }], text);

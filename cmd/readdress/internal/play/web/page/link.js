@@ -6,16 +6,29 @@ const PREFIX = '#v1.';
 const MAX_LENGTH = 500_000; // browsers refuse URLs from about a megabyte
 const MAX_FILES = 5000;
 
+/** All that stands before the user's name: a scheme, which may be mistyped or follow `curl "`, or only spaces. */
+const BEFORE_USER = /^(?:[^@?#]*:\/\/|\s*(?:[\w+.-]*\/\/|https?:\/?)?)/i;
+const USER = /^(?:[^:/?#[]|\[[^\]]*\])*/;
+/** A password that ends where a host with a dot plainly begins, whatever it has in it. */
+const UP_TO_HOST = /^:.*?[^/](?=@[\w-]+\.[\w.-]+(?:[:/?#"'\s]|$))/;
+/** A password up to the last @ of the authority, or up to the first @ behind a slash, or one that is still being typed. */
+const UP_TO_AT = /^:(?:[^/?#]*(?=@)|[^@]*@[^/?#]*(?=@)|[^@]*(?=@)|[^/?#]*)/;
+
 /**
- * Leaves out the password of a URL as it was typed. Its scheme may be missing, the password may
- * have a slash that is not escaped, and the @ behind it may not have been typed yet.
+ * Leaves out the password of a URL as it was typed. It may have a slash that is not escaped, and the @ behind it may
+ * not have been typed yet. Digits alone are taken for a port, as in web:80/a@b, unless a name without a dot stands
+ * before them, and an @ with a dotted host follows, as in bob:12/34@shop.example.
  * @param {string} url
  */
 function withoutPassword(url) {
-  const user = /^\s*(?:[\w+.-]*:?\/\/|https?:\/?)?(?:[^:/?#[]|\[[^\]]*\])*/i.exec(url)?.[0] ?? '';
-  const rest = url.slice(user.length);
-  const isPort = /^:\d*(?:[/?#]|\s*$)/.test(rest);
-  return isPort ? url : user + rest.replace(/^:(?:[^/?#]*(?=@)|[^@]*@[^/?#]*(?=@)|[^@]*(?=@)|[^/?#]*)/, ':omitted');
+  const before = BEFORE_USER.exec(url)?.[0] ?? '';
+  const user = USER.exec(url.slice(before.length))?.[0] ?? '';
+  const rest = url.slice(before.length + user.length);
+  const mayBePort = /^:\d*(?:[/?#]|["'\s]*$)/.test(rest);
+  const isPlainlyHost = /[.[]|^localhost$/i.test(user);
+  const reachesHost = UP_TO_HOST.test(rest);
+  if (mayBePort && (isPlainlyHost || !reachesHost)) return url;
+  return before + user + rest.replace(reachesHost ? UP_TO_HOST : UP_TO_AT, ':omitted');
 }
 
 /**

@@ -109,7 +109,7 @@ function setMissing(names) {
   if (!names.length) return;
   notify('missing', 'error', [
     `This link names ${count(names.length, 'local file')} that it does not contain: ${some(names)}.`,
-    'For all files, open the URL that readdress play printed, followed by the part of this link from # on.',
+    'If they are still in the folder, open the URL that readdress play printed, followed by the part of this link from # on.',
     'To share files, use "Copy link".',
   ].join(' '));
 }

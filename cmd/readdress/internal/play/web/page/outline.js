@@ -3,7 +3,13 @@
 //
 // A field is a key with its value, or a piece of text without a key. It belongs to the
 // innermost open bracket, or else to the nearest key above it that is indented less.
-// The lines of a block scalar, such as `key: |`, are read like any others.
+// The lines of a block scalar, such as `key: |`, are read like any others, and it ends with the last of them.
+//
+//   data:        key "data:", with two children
+//     a: b       key "a:", scalar "b"
+//     oops       no key, scalar "oops"
+//
+// The children of one object share a Mapping. It is ambiguous if a repeated key shows that a --- is missing.
 
 /** The keys that this page looks for. One that lacks a letter or its colon is still recognized. */
 const NAMES = ['apiversion', 'kind', 'metadata', 'data', 'stringdata', 'spec'];
@@ -21,6 +27,8 @@ const FLOW = { key: /[^,:{}[\]#]*:(?=[\s"'{[]|$)/y, plain: /[^,{}[\]]*/y };
 const KEY_WITHOUT_COLON = /kind\b:?|apiVersion\b:?|(?:metadata|data|stringData|spec)(?::|(?=\s*$))/y;
 const ANCHOR_OR_TAG = /(?:[&!][\w!.-]*(?:\s+|$)){1,2}(?=[{[#]|$)/y;
 const SEPARATOR = /(?:---|\.\.\.)(?=\s|$)/y;
+/** A separator that has been pasted into a value, so that the indented lines of the same object follow. */
+const STRAY_SEPARATOR = /^---(?=[ \t]*\r?\n +(?!apiVersion|kind|metadata|spec|[-{["'#\s]))/gm;
 const RULE = /-{2,}\s*$/y; // a separator that is indented or mistyped, which is skipped
 const DASHES = /-(?:\s+-)*(?:\s+|$)/y;
 const SPACE = /\s*/y;
@@ -43,6 +51,8 @@ class Reader {
   #column = 0; // where the line begins, behind its dashes
   /** @type {Field[]} The fields that can still get children, the innermost last. */
   #open = [];
+  /** @type {Field[]} The block scalars whose lines may go on, the innermost last. */
+  #blocks = [];
   /** @type {Map<Field | undefined, Mapping>} By parent, the mapping that its next child joins. */
   #mappings = new Map();
   /** @type {Field | undefined} The newest field of the document. */
@@ -60,6 +70,7 @@ class Reader {
     this.#at = 0;
     if (this.#take(SEPARATOR)) this.#beginDocument();
     this.#take(SPACE);
+    this.#extendBlock();
     this.#take(RULE);
     if (this.#hasContent()) this.#beginLine();
     while (this.#hasContent()) this.#readInBrackets();
@@ -68,10 +79,19 @@ class Reader {
 
   #beginDocument() {
     this.#open = [];
+    this.#blocks = [];
     this.#mappings.clear();
     this.#previous = undefined;
     this.#waiting = undefined;
     this.#run = undefined;
+  }
+
+  /** A line of a block scalar belongs to it even if it makes no field, as `}` and `!text` do not. */
+  #extendBlock() {
+    if (this.#at === this.#line.length) return;
+    while ((this.#blocks.at(-1)?.column ?? -1) >= this.#at) this.#blocks.pop();
+    const block = this.#blocks.at(-1);
+    if (block) block.end = this.#offset + this.#line.trimEnd().length;
   }
 
   /** Finds the parent of the line, and reads its first field unless brackets are open. */
@@ -88,17 +108,22 @@ class Reader {
     if (isItem || this.#waiting !== this.#open.at(-1)) this.#waiting = undefined;
     this.#column = this.#at;
     this.#take(ANCHOR_OR_TAG);
+    if (!isItem && !this.#hasContent()) this.#at = this.#column; // alone on its line, `!text` may be a value
     if (!this.#hasContent() || '{}[],'.includes(this.#line[this.#at])) return;
     const field = this.#readField(BLOCK);
     if (field.key) this.#open.push(field);
+    if (field.key && isBlockScalar(field)) this.#blocks.push(field);
   }
 
   /** Indentation ends a bracket that was left open, as in `data: {a: b` above the next key. */
   #leaveUnclosedBrackets() {
-    const isPunctuation = /^(?:[}\]]|,\s*\S)/.test(this.#line.slice(this.#at));
-    const goesOn = isPunctuation || this.#isAfterComma || Boolean(this.#waiting);
+    const isPunctuation = /^(?:[}\]:]|,\s*\S)/.test(this.#line.slice(this.#at));
+    const isInQuotes = /^"[^"]*$/.test(this.#previous?.scalar ?? ''); // a line break has split a string of JSON
+    const goesOn = isPunctuation || isInQuotes || this.#isAfterComma || Boolean(this.#waiting);
     for (let inner = this.#open.at(-1); inner?.bracket && inner.column >= this.#column; inner = this.#open.at(-1)) {
-      if (inner.isInText ? isPunctuation : goesOn) return;
+      // A bracket in a block scalar is only text, and may well end with a comma and never be closed.
+      const staysOpen = inner.isInText ? isPunctuation : goesOn;
+      if (staysOpen) return;
       this.#open.pop();
     }
   }
@@ -236,7 +261,8 @@ export function isBlockScalar(field) {
 /** Returns the fields and the comments of a text in their order. It takes linear time. @param {string} text */
 export function outline(text) {
   const reader = new Reader();
-  for (const line of text.matchAll(/[^\r\n]+/g)) reader.readLine(line[0], line.index);
+  const lines = text.replace(STRAY_SEPARATOR, '   ').matchAll(/[^\r\n]+/g);
+  for (const line of lines) reader.readLine(line[0], line.index);
   for (const { parent, end } of reader.fields.toReversed()) {
     if (parent) parent.end = Math.max(parent.end, end);
   }

@@ -31,8 +31,10 @@ export function privateKeys(fields) {
     const last = lines.findLastIndex((line) => MARKER.test(line));
     const hasBegin = BEGIN.test(lines[first]);
     const hasEnd = END.test(lines[last]);
-    const firstLine = passage[0].key && first > 0 ? 1 : 0;
+    const afterKey = passage[0].key && first > 0 ? 1 : 0; // in `tls.key: |`, the key stays
+    const from = hasBegin ? first : afterKey;
+    const to = hasEnd ? last + 1 : passage.length;
     const isCertain = hasEnd && /^["']?-----BEGIN/.test(passage[first].scalar);
-    return passage.slice(hasBegin ? first : firstLine, hasEnd ? last + 1 : undefined).map((field) => ({ field, isCertain }));
+    return passage.slice(from, to).map((field) => ({ field, isCertain }));
   });
 }

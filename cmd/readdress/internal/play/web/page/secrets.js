@@ -3,7 +3,12 @@
 // The values below `data` and `stringData` are left out unless their object is plainly a
 // ConfigMap, so no slip in the kind can reveal them. A slip in `data` itself scatters the values
 // over the object, so a stray, which is a field that a Secret does not have, is left out too.
+//
+// A cut is a range of the text that is left out. It is certain if it is plainly a Secret's value or a private
+// key, and otherwise the page names its lines. A container is a key `data` or `stringData` whose values go.
+// A manifest is an object of Kubernetes, as opposed to a map inside one, such as its labels.
 
+import { commentsOnValues, uncommentedValues } from './comments.js';
 import { isBlockScalar, outline } from './outline.js';
 import { privateKeys } from './privatekeys.js';
 
@@ -37,6 +42,11 @@ function isPlainlyConfigMap(mapping) {
   return kindOf(mapping) === 'ConfigMap' && !hasKeyOfSecret && !mapping.isAmbiguous;
 }
 
+/** @param {Field | undefined} field */
+function isMap(field) {
+  return Boolean(field && !field.scalar);
+}
+
 /** @param {Field} field */
 function isQuoted({ scalar }) {
   return /^["']/.test(scalar);
@@ -48,10 +58,10 @@ function isItem({ key, children }) {
   return !key && Boolean(fields?.has('kind') && fields.has('metadata'));
 }
 
-/** @param {Field} field */
-function isAnnotationOfSecret({ owner }) {
+/** Reports whether a field is the annotation in which kubectl keeps a copy of a Secret. @param {Field} field */
+function isCopyOfSecret({ owner, name }) {
   const metadata = owner?.name === 'annotations' ? owner.owner : undefined;
-  return Boolean(metadata && kindOf(metadata.mapping) === 'Secret');
+  return name.endsWith('lastappliedconfiguration') && Boolean(metadata && kindOf(metadata.mapping) === 'Secret');
 }
 
 /** Finds what to leave out of one text. */
@@ -80,7 +90,7 @@ class Search {
     fields.forEach((field, i) => this.#visit(field, fields[i - 1]));
     for (const { field, isCertain } of privateKeys(fields)) this.#remove(field, isCertain);
     for (const run of comments) {
-      this.#removeCommentsOnValues(run);
+      for (const cut of commentsOnValues(run, text, this.#containers, this.#removed)) this.cuts.push(cut);
       this.#searchComments(run);
     }
     this.endsInValues = this.#isAmongValues(fields.at(-1));
@@ -101,23 +111,26 @@ class Search {
     if (isItem(field)) return; // it is judged on its own, even if a missing brace has put it into a Secret
     if (parent && (this.#continued.has(parent) || isQuoted(parent))) this.#continued.add(field);
     const inheritsSecret = parent && this.#inSecret.has(parent) && !FOREIGN.includes(parent.name);
-    if (inheritsSecret || this.#isSecret(field)) this.#inSecret.add(field);
+    if (inheritsSecret || this.#isTopLevelOfSuspect(field)) this.#inSecret.add(field);
 
     if (parent && this.#containers.has(parent)) this.#remove(field, this.#isPlainValue(field, parent));
     else if (this.#holdsValues(field)) this.#enter(field);
     else if (this.#isStray(field, previous)) this.#remove(field, false);
-    else if (this.#quotesSecret(field)) this.#remove(field, isAnnotationOfSecret(field));
+    else if (this.#quotesSecret(field)) this.#remove(field, isCopyOfSecret(field));
   }
 
-  /** Tells a manifest from a reference such as `{kind: Secret, name: a}`, and from prose. @param {Field} field */
+  /**
+   * Tells a manifest from a reference such as `{kind: Secret, name: a}`, from labels such as
+   * `{kind: web, data: public}`, and from prose. @param {Field} field
+   */
   #isInManifest({ mapping: { fields }, owner }) {
     const hasType = fields.has('kind') || fields.has('apiversion');
-    if (fields.has('metadata') || hasType && fields.has('data')) return true;
+    if (isMap(fields.get('metadata')) || hasType && isMap(fields.get('data'))) return true;
     return owner ? owner.name === 'items' : hasType || !this.#isComment;
   }
 
-  /** Reports whether a field is at the top level of what may be a Secret. @param {Field} field */
-  #isSecret(field) {
+  /** Reports whether a field is at the top level of a suspect, which is an object that may be a Secret. @param {Field} field */
+  #isTopLevelOfSuspect(field) {
     const { mapping } = field;
     const hasData = DATA.some((name) => mapping.fields.has(name));
     const isSuspect = hasData ? !isPlainlyConfigMap(mapping) : /secret\S*$/i.test(kindOf(mapping));
@@ -127,7 +140,7 @@ class Search {
   /** Outside a manifest, `data: x` can be a label, and `data` in a block scalar is just text. @param {Field} field */
   #holdsValues(field) {
     if (field.name !== 'data') return field.name === 'stringdata';
-    if (this.#isInManifest(field)) return this.#isSecret(field);
+    if (this.#isInManifest(field)) return this.#isTopLevelOfSuspect(field);
     const isMapping = !field.scalar || field.children.some((child) => !child.isInText);
     return isMapping && !field.isInText && !isPlainlyConfigMap(field.mapping);
   }
@@ -149,14 +162,15 @@ class Search {
   #isStray(field, previous) {
     const { parent, name, scalar } = field;
     if (TOP_LEVEL.has(name)) return false;
-    // In a List, a value that has lost its indentation ends up beside `items`.
-    if (field.mapping.fields.has('items') && previous && this.#removed.has(previous)) return true;
+    const isBesideItems = field.mapping.fields.has('items') && this.#isAmongValues(previous); // it has lost its indentation in a List
+    if (isBesideItems) return true;
     const isProse = this.#isComment && /^\w\S*\s+\S/.test(scalar) && !field.children.length;
-    if (this.#isSecret(field)) return !isProse;
+    if (this.#isTopLevelOfSuspect(field)) return !isProse;
     if (!parent || !this.#inSecret.has(parent)) return false;
-    if (parent.name === 'metadata') return !METADATA.has(name);
-    if (parent.name === 'annotations' && !PLAIN_KEY.test(field.key)) return true;
-    return Boolean(field.key && parent.scalar) && !isBlockScalar(parent);
+    if (parent.name === 'metadata') return !METADATA.has(name); // `pw: x`, once the `data:` above it is deleted
+    const isBrokenAnnotation = parent.name === 'annotations' && !PLAIN_KEY.test(field.key); // a line of kubectl's copy
+    const isBelowScalar = Boolean(field.key && parent.scalar) && !isBlockScalar(parent); // `pw: x` below `type: Opaque`
+    return isBrokenAnnotation || isBelowScalar;
   }
 
   /** Reports whether a string holds a Secret, as kubectl's last-applied-configuration does. @param {Field} field */
@@ -183,20 +197,6 @@ class Search {
     this.cuts.push({ start: valueStart, end, replacement: space + OMITTED, isCertain });
   }
 
-  /** Comments among the values often hold an old value, or a decoded one. @param {Comments} run */
-  #removeCommentsOnValues({ after, before, lines }) {
-    if (!after || !this.#isAmongValues(after)) return;
-    const isBetweenValues = Boolean(before && this.#removed.has(before));
-    const data = this.#containers.has(after) ? after : after.owner ?? after;
-    for (const { start, end, column } of lines) {
-      const comment = this.#text.slice(start, end);
-      const isInside = isBetweenValues || column > data.column;
-      if (!isInside && /^#+ ?(?:apiVersion|kind):/.test(comment)) return; // another object, which is commented out
-      const looksLikeValue = /^#+(?:\s\s|\s?[\w.-]+:)/.test(comment);
-      if (isInside || looksLikeValue) this.cuts.push({ start, end, replacement: '', isCertain: isInside });
-    }
-  }
-
   /** Searches comments as a text of their own, since a whole Secret can be commented out. @param {Comments} run */
   #searchComments({ before, lines }) {
     const [{ start, column }] = lines;
@@ -204,22 +204,10 @@ class Search {
     const shift = start - column;
     const { cuts, endsInValues } = new Search(text, true);
     for (const cut of cuts) this.cuts.push({ ...cut, start: cut.start + shift, end: cut.end + shift });
-    if (endsInValues && before && !this.#removed.has(before)) this.#removeUncommented(before);
-  }
-
-  /** A value that lacks the # of its Secret is indented like nothing around it. @param {Field} first */
-  #removeUncommented(first) {
-    const { parent, column, start } = first;
-    const isListItem = this.#text.slice(start - column, start).trim() !== '';
-    const fitsParent = parent ? !parent.scalar : column === 0;
-    const fitsIn = isListItem || fitsParent && column === first.mapping.column;
-    if (fitsIn) return;
-    /** @type {Field | undefined} */
-    let field = first;
-    while (field && field.column >= column && !TOP_LEVEL.has(field.name)) {
+    if (!endsInValues || !before || this.#removed.has(before)) return;
+    for (const field of uncommentedValues(before, this.#text, TOP_LEVEL)) {
       if (field.parent && this.#removed.has(field.parent)) this.#removed.add(field);
       else this.#remove(field, false);
-      field = field.next;
     }
   }
 }
