@@ -81,6 +81,7 @@ func hostileFiles() map[string]func() string {
 	files := map[string]func() string{
 		"loops.yaml":           fill(filled("redirects:\n", slowToMiss, 550)+"- {path: '^/(.*)', to: /x$1}\n", "- {path: aaaaaaaaaa#, to: /}\n"),
 		"comparisons.yaml":     fill(filled("redirects:\n", slowToMiss, 500), "- {path: '^/aaaaaaaaaa#/[a-p]$', to: /}\n"),
+		"both-lists.yaml":      fill(filled("redirects:\n", "- {path: '^.{0,96}#', to: /}\n", 3200)+"rules:\n", "- action: {last: {rewritePath: ['^.{0,96}#', /]}}\n"),
 		"hosts.yaml":           fill("redirects:\n- {path: &p '^/x{20}(a|b)', to: /}\n", "- {host: h#.a, path: *p, to: /x}\n"),
 		"long-targets.yaml":    fill("redirects:\n- {path: ^/$, to: &t /"+repeat("$0", 200)+"}\n", "- {path: ^/#, to: *t}\n"),
 		"aliased-rules.yaml":   fill("redirects:\n- &a {to: /, path: a}\n", "- *a\n"),

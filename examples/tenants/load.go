@@ -25,6 +25,12 @@ type site struct {
 	findings error // what the customer should look at, although the file works; may be nil
 }
 
+// redirectsAndRules is what a file in YAML or JSON has.
+type redirectsAndRules struct {
+	Redirects []redirect.Rule `json:"redirects"`
+	Rules     []rewrite.Rule  `json:"rules"`
+}
+
 // load reads a file in the format that its name has. The requests that it does not redirect go on to proxy.
 func load(name string, data []byte, proxy http.Handler) (*site, error) {
 	switch strings.ToLower(path.Ext(name)) {
@@ -49,10 +55,7 @@ func loadSheet(data []byte, proxy http.Handler) (*site, error) {
 }
 
 func loadRules(name string, data []byte, unmarshal func([]byte, any) error, proxy http.Handler) (*site, error) {
-	var file struct {
-		Redirects []redirect.Rule
-		Rules     []rewrite.Rule
-	}
+	var file redirectsAndRules
 	err := unmarshal(data, &file)
 	if err != nil {
 		return nil, err
@@ -77,7 +80,7 @@ func loadRules(name string, data []byte, unmarshal func([]byte, any) error, prox
 // unmarshalJSON is for JSON what rewriteyaml.Unmarshal is for YAML, which lacks escapes such as \/.
 func unmarshalJSON(data []byte, v any) error {
 	data = bytes.TrimPrefix(data, []byte("\uFEFF")) // as Windows saves it
-	err := json.Unmarshal(data, v, json.RejectUnknownMembers(true), json.MatchCaseInsensitiveNames(true))
+	err := json.Unmarshal(data, v, json.RejectUnknownMembers(true))
 	var offset int64
 	switch err := err.(type) {
 	case *jsontext.SyntacticError:

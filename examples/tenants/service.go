@@ -23,7 +23,7 @@ type service struct {
 	backend *url.URL
 	domain  string
 
-	loading sync.Mutex // one file at a time, so that only one can take seconds and much memory
+	loading sync.Mutex // one file at a time, since a costly one takes seconds
 	sites   sync.Map   // from the name of a tenant to its http.Handler
 }
 
@@ -67,7 +67,8 @@ func (s *service) replace(tenant, name string, data []byte) (findings, err error
 // ServeHTTP serves a visitor. A tenant's file thus sees only the requests for that tenant's host.
 func (s *service) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	host := (&url.URL{Host: r.Host}).Hostname()
-	tenant, isOurs := strings.CutSuffix(strings.ToLower(host), "."+s.domain)
+	host = strings.ToLower(strings.TrimSuffix(host, "."))
+	tenant, isOurs := strings.CutSuffix(host, "."+s.domain)
 	site, isKnown := s.sites.Load(tenant)
 	if !isOurs || !isKnown {
 		http.NotFound(w, r)

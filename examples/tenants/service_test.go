@@ -52,7 +52,7 @@ func TestTheFileOfTheExample(t *testing.T) {
 	require.NoError(t, err)
 	assert.Equal(t, "200 The file is in force.\n", s.put("acme", "site.yaml", string(file)))
 	assert.Equal(t, "301 /%C3%BCber-uns", s.get("acme.sites.example/about"))
-	assert.Equal(t, "301 https://blog.example/2024/hello", s.get("ACME.sites.example:8080/blog/2024/hello"))
+	assert.Equal(t, "301 https://blog.example/2024/hello", s.get("ACME.sites.example.:8080/blog/2024/hello"))
 	assert.Equal(t, "200 acme.sites.example/t/acme/product.html?id=7", s.get("acme.sites.example/products/7"))
 	for _, other := range []string{"bank.sites.example", "acme", "acme.other.example"} {
 		assert.Equal(t, "404 404 page not found", s.get(other+"/about"))
@@ -65,7 +65,7 @@ func TestEachFormatServesAndNamesTheLineOfAnError(t *testing.T) {
 		"a.YML":  {"redirects:\n- {path: ^/old$, to: /new}", "redirects:\n- {path: ^/a$, to: /b}\n- {path: /c, to: /d}", "a.YML:3:4: path: "},
 		"a.yaml": {"redirects: [{path: ^/old$, to: /new}]", "redirects: []\nrule: []", "line 2: "},
 		"a.json": {"\uFEFF" + `{"redirects": [{"path": "^\/old$", "to": "\/new"}]}`, "{\"rules\": [\n{\"action\": {\"setPath\": \"a\"}}]}", "a.json:2:1: SetPath: "},
-		"b.json": {`{"Redirects": [{"path": "^/old$", "to": "/new"}]}`, "{\"redirects\": [\n\n{\"from\": \"/a\"}]}", "line 3: "},
+		"b.json": {`{"redirects": [{"path": "^/old$", "to": "/new"}]}`, "{\"redirects\": [\n\n{\"from\": \"/a\"}]}", "line 3: "},
 		"c.json": {`{"redirects": [{"path": "^/old$", "to": "/new"}], "rules": []}`, "{\"redirects\": [],\n\"redirects\": [", "line 2: "},
 	} {
 		s := newService(t)

@@ -4,7 +4,6 @@ package redirect
 
 import (
 	"fmt"
-	"regexp"
 	"strings"
 )
 
@@ -25,8 +24,8 @@ func checkNoBareAddress(path string) error {
 	if len(path) > longestAdvised {
 		path = "/PATH"
 	}
-	page := regexp.QuoteMeta(path)
+	page := strings.ReplaceAll(path, ".", "[.]") // which, unlike \., can be pasted into JSON and YAML as it is
 	folder := strings.TrimSuffix(page, "/") + "/"
 	return fmt.Errorf("is a regular expression that matches anywhere, and so would take other pages too: "+
-		"write %#q for this one page, %#q for all below it, or %#q for every path that contains it", "^"+page+"$", "^"+folder, "(?:"+path+")")
+		"write %q for this one page, %q for all below it, or %q for every path that contains it", "^"+page+"$", "^"+folder, "(?:"+path+")")
 }

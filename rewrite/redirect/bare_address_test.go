@@ -1,12 +1,14 @@
 package redirect_test
 
 import (
+	"encoding/json"
 	"regexp"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+	"go.yaml.in/yaml/v3"
 
 	"github.com/readdress/readdress/rewrite/redirect"
 )
@@ -21,10 +23,14 @@ func TestEachRemedyForABareAddressTakesWhatItSays(t *testing.T) {
 		for _, rule := range (rules{{Path: path, To: "https://new.example/"}, {Path: path, Status: 410}}) {
 			_, err := redirect.Compile(rules{rule}, nil)
 			require.ErrorContains(t, err, "rule 0: path: ")
-			remedies := regexp.MustCompile("`(.*?)`").FindAllStringSubmatch(err.Error(), -1)
+			remedies := regexp.MustCompile(`(?:write|,|or) (".*?") for`).FindAllStringSubmatch(err.Error(), -1)
 			require.Len(t, remedies, 3)
 			for i, remedy := range remedies {
-				rule.Path = remedy[1]
+				var inJSON, inYAML redirect.Rule // the remedy is pasted with its quotes
+				require.NoError(t, json.Unmarshal([]byte(`{"path": `+remedy[1]+`}`), &inJSON))
+				require.NoError(t, yaml.Unmarshal([]byte(`{path: `+remedy[1]+`}`), &inYAML))
+				require.Equal(t, inJSON, inYAML)
+				rule.Path = inJSON.Path
 				list := compile(t, rules{rule}, nil)
 				var pages []string
 				for page := range strings.FieldsSeq("/ /about /about/ /about/us /blog/about-cats /a.html /a-html") {

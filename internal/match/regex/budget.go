@@ -39,7 +39,8 @@ func (p *Pricer) charge(written string, cost int) error {
 	p.spent = loadBudget
 	p.hasRefused = true
 	const tooCostly = "%s is too costly to load, together with the expressions before it: the limit is %d,000 instructions%s; " +
-		`write fewer expressions, or fewer counted repeats such as {1,255}, Unicode classes such as \pL, and groups inside each other`
+		`write fewer expressions, or simpler ones: counted repeats such as {1,255}, classes such as \pL, letters beyond ASCII ` +
+		"under (?i), and groups inside each other cost the most"
 	if p.Untrusted {
 		return cause.Unsupportedf(tooCostly, quote(written), loadBudget/1000, "")
 	}
