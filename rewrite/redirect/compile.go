@@ -93,7 +93,7 @@ func newCompiler(opts *rewrite.Options, s spellings) *compiler {
 	limits, faults := inrewrite.Limits(opts)
 	pricer := limits.Pricer
 	pricer.Cache = regex.NewCacheOfLong()
-	return &compiler{limits: limits, pricer: pricer, spellings: s, faults: faults, known: map[expressionKey]*expression{}}
+	return &compiler{limits: limits, pricer: pricer, spellings: s, faults: faults, known: map[expressionKey]knownExpression{}}
 }
 
 // compile returns a list that is usable only if no fault was recorded.
@@ -134,10 +134,15 @@ type compiler struct {
 	pricer regex.Pricer
 	index  int // of the current rule
 	faults rewrite.RuleErrors
-	known  map[expressionKey]*expression // many hosts have the same
+	known  map[expressionKey]knownExpression // many hosts have the same
 
 	spellings         spellings
 	expressions, size int
+}
+
+type knownExpression struct {
+	*expression
+	parsed *regex.Expr // nil until the second use, because trees are large and most expressions have only one
 }
 
 type expressionKey struct {
@@ -262,30 +267,40 @@ func (c *compiler) parseExpression(field, text string, of *subject) (*expression
 	if !c.isReadable(field, text) {
 		return nil, nil
 	}
-	parsed, err := c.pricer.Parse(text, false)
+	e, parsed, err := c.expressionFor(text, of)
 	if err != nil {
 		offset, explained := explainSyntax(text, err, of)
 		c.fail(field, offset, explained)
 		return nil, nil
 	}
-	key := expressionKey{text, of.isVerbatim, of == ofQuery}
-	e := c.known[key]
-	if e == nil {
-		e, err = newExpression(parsed, &c.pricer, of, c.spellings)
-	} else {
-		err = c.pricer.Reuse(parsed, e.Price)
-	}
-	if err != nil {
-		c.fail(field, -1, err)
-		return nil, nil
-	}
-	c.known[key] = e
 	e.uses++
 	c.size += pieceSize * cmp.Or(e.writtenSize, e.Instructions)
 	for _, opening := range e.Openings.List {
 		c.size += len(opening.Text)
 	}
 	return e, parsed
+}
+
+// expressionFor returns the expression that all uses of text for a subject share.
+func (c *compiler) expressionFor(text string, of *subject) (*expression, *regex.Expr, error) {
+	key := expressionKey{text, of.isVerbatim, of == ofQuery}
+	if known, isKnown := c.known[key]; isKnown {
+		if known.parsed == nil {
+			known.parsed = c.pricer.Cache.Valid(text)
+			c.known[key] = known
+		}
+		err := c.pricer.Reuse(known.parsed, known.Price)
+		return known.expression, known.parsed, err
+	}
+	parsed, err := c.pricer.Parse(text, false)
+	if err != nil {
+		return nil, nil, err
+	}
+	e, err := newExpression(parsed, &c.pricer, of, c.spellings)
+	if err == nil {
+		c.known[key] = knownExpression{expression: e}
+	}
+	return e, parsed, err
 }
 
 // explainSyntax returns err with its offset, and with a better remedy if the expression was written for PCRE.

@@ -122,6 +122,15 @@ func TestHeavyLongListsInAnyScriptLoad(t *testing.T) {
 	}
 }
 
+func TestManyHostsPayOnceForParsingTheSameExpression(t *testing.T) {
+	costly := "^/[" + strings.Repeat(`\pZ`, 1300) + "]$" // ten different ones would use up the budget
+	var list rules
+	for i := range 50 {
+		list = append(list, redirect.Rule{Host: fmt.Sprint("h", i), Path: costly, Status: 410})
+	}
+	compile(t, list, nil)
+}
+
 func TestAClassWhoseRangeEndsInABracket(t *testing.T) {
 	list := compile(t, rules{{Path: `^/[A-[:a:][])]x$`, Status: 410}}, nil)
 	for path, want := range map[string]int{"/B)x": 410, "/a)x": 410, "/b)x": 0, "/Bx": 0} {

@@ -34,11 +34,12 @@ func (p *Pricer) CountRule(texts ...string) error {
 	return errTooMuchText
 }
 
-// Reuse charges for a further use of an untrusted expression that has been priced before. It is compiled
-// once, but can enter the filter of each of thousands of hosts.
+// Reuse takes the place of Parse and Price for a further use of an expression, which is compiled only once. An
+// untrusted one pays again, because it can be parsed for the filter of each of thousands of hosts.
 func (p *Pricer) Reuse(e *Expr, price Price) error {
+	p.earn(e.text)
 	if !p.Untrusted {
 		return nil
 	}
-	return p.charge(e.text, price.Instructions)
+	return p.charge(e.text, parseCost(e.text, false)+price.Instructions)
 }
