@@ -83,6 +83,7 @@ func TestOtherCellsMakeNoColumnTheStatus(t *testing.T) {
 		"from,to,type\n/a,/b,Lost & found": "",
 		"from,to,note\n/a,/b,Found":        "",
 
+		"from,to,code\n/a,/b,R-301":                     `line 1: the column "code" is not read`,
 		"from,to,code\n/a,/b,SKU-302":                   `line 1: the column "code" is not read`,
 		"from,to,code\n/a,/b,200":                       `line 1: the column "code" is not read`,
 		"from,to,type\n/a,/b,Rebrand (302)\n/c,/d,page": `line 1: the column "type" is not read`,

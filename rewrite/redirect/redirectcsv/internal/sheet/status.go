@@ -34,7 +34,7 @@ var statusWord = regexp.MustCompile(`(?i)^(?:moved )?(temp|perm)(?:orary|orarily
 const (
 	statusNumber = `(?:3[0o]\d|410)(?:[.,]\d+)?` // also with the letter o for a zero
 	statusPhrase = `found|gone|see.?other|temp(?:or\pL+)?|perm(?:anen\pL+)?`
-	statusFiller = `http(?:/[\d.]+)?|status|code|redirect(?:ion)?|moved?|r|[^\pL\d]`
+	statusFiller = `http(?:/[\d.]+)?|status|code|redirect(?:ion)?|moved?|r ?=|[^\pL\d]`
 	apacheFlags  = `l|nc|ne|qsa`
 )
 
