@@ -73,6 +73,9 @@ func (n *Node) Kind() Kind {
 // IsNull reports whether n is null or absent.
 func (n *Node) IsNull() bool { return n.Kind() == Null }
 
+// IsBlank reports whether n is a null that is written as nothing or as ~, and not as a word.
+func (n *Node) IsBlank() bool { return n != nil && n.kind == Null && len(n.text) <= len("~") }
+
 // LacksColon reports whether n is a key that stands alone inside braces, as b does in {a: 1, b}.
 func (n *Node) LacksColon() bool { return n.lacksColon }
 

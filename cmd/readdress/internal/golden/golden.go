@@ -109,8 +109,8 @@ func Parse(name string, data []byte) (*Table, error) {
 		worksWithRules := c.URL != "" || c.Status != 0 || c.Error != ""
 		if !needsRoutes && !worksWithRules {
 			fault(path, "nothing is expected: write url, backend, backends, redirect, status or error")
-		} else if key := c.blankKey(item); key != "" {
-			fault(path+"."+key, "%s has no value, so it would not be checked: write what is expected, or leave the key out if the rest is enough", key)
+		} else if key := blankKey(item); key != "" {
+			fault(path+"."+key, "%s has no value, so it would not be checked: write what is expected, or null if the rest is enough", key)
 		}
 		if t.Rules != "" && needsRoutes {
 			fault(path, "rules have no backends or redirects: write url, status or error")
@@ -122,15 +122,15 @@ func Parse(name string, data []byte) (*Table, error) {
 	return t, errors.Join(faults...)
 }
 
-// blankKey returns the first expectation whose key stands in item, the text of c, without a value, or "".
-func (c *Case) blankKey(item *document.Node) string {
-	isBlank := map[string]bool{
-		"url": c.URL == "", "backend": c.Backend == "", "backends": len(c.Backends) == 0,
-		"redirect": c.Redirect == "", "status": c.Status == 0, "error": c.Error == "",
-	}
-	for key := range item.Members() {
-		if isBlank[key.Text()] {
-			return key.Text()
+// blankKey returns the first expectation of a case whose value seems to be forgotten, or "". The word null is
+// written on purpose, as by an encoder, or to clear what a merge has brought.
+func blankKey(item *document.Node) string {
+	for key, value := range item.Members() {
+		name := key.Text()
+		isExpectation := slices.Contains([]string{"url", "backend", "backends", "redirect", "status", "error"}, name)
+		isEmptyAddress := (name == "url" || name == "redirect") && value.Kind() == document.String && value.Text() == ""
+		if isExpectation && value.IsBlank() || isEmptyAddress {
+			return name
 		}
 	}
 	return ""

@@ -125,14 +125,15 @@ func TestAValueThatWouldNotBeCheckedAsItIsWrittenIsRefused(t *testing.T) {
 		"status: 301\n  redirect: ~":      "table:6:13: redirect has no value",
 		"status: 404\n  error:":           "error has no value",
 		"url: http://h/a\n  backend:":     "backend has no value",
-		"url: http://h/a\n  backends: {}": "backends has no value",
-		"url: http://h/a\n  status: 0":    "status has no value",
-		"<<: {url: null}\n  status: 404":  "url has no value",
+		"url: http://h/a\n  status:":      "status has no value",
+		"<<: {url: ~}\n  status: 404":     "url has no value",
 		"url:":                            "table:4:3: nothing is expected",
 
-		"status: 404.0\n  name:\n  headers:": "",
-		"backends: {x: 12.5, z: 87.5}":       "",
-		"<<: {url: null}\n  url: http://h/a": "",
+		"status: 404.0\n  name:\n  headers:":                "",
+		"backends: {x: 12.5, z: 87.5}":                      "",
+		"<<: {url: ~}\n  url: http://h/a":                   "",
+		"<<: {url: http://h/a}\n  url: null\n  status: 404": "",
+		"url: http://h/a\n  status: 0\n  error: ''":         "",
 	} {
 		_, err := Parse("table", []byte(head+"  "+rest))
 		if (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
@@ -172,5 +173,12 @@ func TestOutcomeOfShares(t *testing.T) {
 		if got := Outcome(&engine.Explanation{Backends: c.backends}); got != c.want {
 			t.Errorf("got %q, want %q", got, c.want)
 		}
+	}
+}
+
+func TestNullInJSONIsNoBlank(t *testing.T) {
+	_, err := Parse("table", []byte(`{"manifests": ["routes"], "cases": [{"request": "http://h/a", "status": 404, "url": null}]}`))
+	if err != nil {
+		t.Error(err)
 	}
 }
