@@ -7,6 +7,7 @@ package livetest
 import (
 	"bufio"
 	"cmp"
+	"compress/gzip"
 	"crypto/tls"
 	"crypto/x509"
 	"encoding/pem"
@@ -18,6 +19,7 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"syscall"
 	"testing"
@@ -31,6 +33,8 @@ import (
 )
 
 const edgeLimit = time.Second
+
+const book = "a page that the backend compresses"
 
 // An edge is the page's program or its nginx.
 type edge struct {
@@ -60,6 +64,15 @@ func edgeBackend(t *testing.T, name string) (addr string) {
 		case "/upload":
 			n, _ := io.Copy(io.Discard, r.Body)
 			fmt.Fprint(w, n)
+		case "/book":
+			if r.Header.Get("Accept-Encoding") != "gzip" {
+				fmt.Fprint(w, book)
+				return
+			}
+			w.Header().Set("Content-Encoding", "gzip")
+			compressed := gzip.NewWriter(w)
+			fmt.Fprint(compressed, book)
+			compressed.Close()
 		case "/login":
 			w.Header().Set("Set-Cookie", "id=7; Path=/")
 			http.Redirect(w, r, "/home", http.StatusFound)
@@ -69,8 +82,11 @@ func edgeBackend(t *testing.T, name string) (addr string) {
 	})
 }
 
-// newEdge returns an edge that has its files but no server yet, and the page with its addresses.
-func newEdge(t *testing.T) (e *edge, page string) {
+// An edit replaces a text wherever the page has it.
+type edit struct{ old, new string }
+
+// newEdge returns an edge that has its files but no server yet, and the edited page with its addresses.
+func newEdge(t *testing.T, edits []edit) (e *edge, page string) {
 	e = &edge{server: &server{t: t, addr: live.ReserveAddr(t)}, dir: t.TempDir()}
 	issuer := httptest.NewTLSServer(nil)
 	issuer.Close()
@@ -84,23 +100,33 @@ func newEdge(t *testing.T) (e *edge, page string) {
 
 	text, err := os.ReadFile("../../../docs/nginx.md")
 	require.NoError(t, err)
+	page = string(text)
+	for _, change := range edits {
+		require.Contains(t, page, change.old)
+		page = strings.ReplaceAll(page, change.old, change.new)
+	}
 	a, b := edgeBackend(t, "a"), edgeBackend(t, "b")
-	e.write("servers.txt", a+"\r\n"+b+"\r\n")
 	addresses := strings.NewReplacer("localhost:8443", e.addr, "127.0.0.1:9001", a, "127.0.0.1:9002", b, "127.0.0.1:9003", edgeBackend(t, "admin"))
-	return e, addresses.Replace(string(text))
+	page = addresses.Replace(page)
+	servers := regexp.MustCompile(`echo (\S+) (\S+) > servers.txt`).FindStringSubmatch(page)
+	require.NotNil(t, servers)
+	e.write("servers.txt", servers[1]+"\r\n"+servers[2]+"\r\n")
+	return e, page
 }
 
 func (e *edge) write(name, text string) {
 	require.NoError(e.t, os.WriteFile(filepath.Join(e.dir, name), []byte(text), 0o600))
 }
 
-func startEdgeProgram(t *testing.T, password string) *edge {
+func startEdgeProgram(t *testing.T, password string, edits ...edit) *edge {
 	t.Setenv("ADMIN_PASSWORD", password)
-	e, page := newEdge(t)
+	e, page := newEdge(t, edits)
 	source := firstBlock(t, page, "go")
 	formatted, err := format.Source([]byte(source))
 	require.NoError(t, err)
-	require.Equal(t, string(formatted), source)
+	if len(edits) == 0 {
+		require.Equal(t, string(formatted), source)
+	}
 	e.write("main.go", strings.NewReplacer("time.Minute", "time.Second", "30*time.Second", "2*time.Second").Replace(source)+`
 func init() {
 	transport.MaxSenderPause, transport.MaxReceiverPause = time.Second, time.Second
@@ -111,8 +137,8 @@ func init() {
 	return e
 }
 
-func startEdgeNginx(t *testing.T) *edge {
-	e, page := newEdge(t)
+func startEdgeNginx(t *testing.T, edits ...edit) *edge {
+	e, page := newEdge(t, edits)
 	e.write("users", "admin:{PLAIN}secret\n")
 	files := strings.NewReplacer(" cert.pem;", " "+e.dir+"/cert.pem;", " key.pem;", " "+e.dir+"/key.pem;", " users;", " "+e.dir+"/users;")
 	e.server = startNginx(t, e.addr, "proxy_read_timeout 1s; client_body_timeout 1s;\n"+files.Replace(firstBlock(t, page, "nginx")))
@@ -169,11 +195,11 @@ func (e *edge) events(pause time.Duration) (next func() string) {
 	}
 }
 
-// beside runs a test on nginx and on the program.
-func beside(t *testing.T, test func(t *testing.T, e *edge, isNginx bool)) {
+// beside runs a test on nginx and on the program, after any edits.
+func beside(t *testing.T, test func(t *testing.T, e *edge, isNginx bool), edits ...edit) {
 	live.Find(t, "nginx", "nginx-light")
-	t.Run("nginx", func(t *testing.T) { test(t, startEdgeNginx(t), true) })
-	t.Run("program", func(t *testing.T) { test(t, startEdgeProgram(t, "secret"), false) })
+	t.Run("nginx", func(t *testing.T) { test(t, startEdgeNginx(t, edits...), true) })
+	t.Run("program", func(t *testing.T) { test(t, startEdgeProgram(t, "secret", edits...), false) })
 }
 
 func TestLiveEdgeServesBothApplications(t *testing.T) {

@@ -38,10 +38,10 @@ func manualPages(t *testing.T) []string {
 }
 
 // manualBlocks returns the blocks of the pages that show code. The block after a whole program
-// is that program's output. Programs that listen on a port and the tutorial are
+// is that program's output. Programs that listen on a port, the tutorial and the page on nginx are
 // left to internal/test/livetest.
 func manualBlocks(t *testing.T) (programs, others []block) {
-	pages := slices.DeleteFunc(manualPages(t), func(page string) bool { return page == "docs/tutorial.md" })
+	pages := slices.DeleteFunc(manualPages(t), func(page string) bool { return page == "docs/tutorial.md" || page == "docs/nginx.md" })
 	for _, page := range append(pages, "README.md", entriesPage, "docs/gateway/gateway.md", "examples/routers/README.md") {
 		found := codeBlock.FindAllStringSubmatch(repo.Read(t, page), -1)
 		for i := 0; i < len(found); i++ {
@@ -144,7 +144,7 @@ func TestTheManualStaysShort(t *testing.T) {
 	assert.Less(t, words(manualPages(t)...), 24_000)
 	assert.Less(t, words("docs/tutorial.md"), 1150)
 	assert.Less(t, words("docs/upgrading.md", "docs/gateway/upgrading.md"), 3000)
-	for page, lines := range map[string]int{"docs/nginx.md": 100, "docs/logins.md": 30} {
+	for page, lines := range map[string]int{"docs/nginx.md": 115, "docs/logins.md": 30} {
 		_, program, _ := strings.Cut(repo.Read(t, page), "```go\n")
 		program, _, _ = strings.Cut(program, "```")
 		assert.LessOrEqual(t, strings.Count(program, "\n"), lines, page)

@@ -5,6 +5,7 @@ package manual_test
 import (
 	"context"
 	"fmt"
+	"net"
 	"net/http"
 	"net/http/httptest"
 	"net/http/httputil"
@@ -37,16 +38,19 @@ func serversInUse(pool *splithttp.Pool) float64 {
 	return float64(len(slices.DeleteFunc(pool.Servers(), isLeftOut)))
 }
 
-var sessionOf = userOf
-
 func newPool(large, small, spare *httputil.ReverseProxy) *splithttp.Pool {
-	pool := &splithttp.Pool{SessionOf: sessionOf}
+	pool := &splithttp.Pool{SessionOf: clientIP}
 	pool.SetServers(nil, nil, map[string]splithttp.Server{
 		"large": {Proxy: large, Weight: 3},
 		"small": {Proxy: small},
 		"spare": {Proxy: spare, IsStandby: true},
 	})
 	return pool
+}
+
+func clientIP(r *http.Request) string {
+	ip, _, _ := net.SplitHostPort(r.RemoteAddr)
+	return ip
 }
 
 func checkHealth(ctx context.Context, pool *splithttp.Pool) error {
@@ -81,20 +85,20 @@ func TestASessionStaysOnOneServerUntilOnlyTheStandbyIsLeft(t *testing.T) {
 		return rewritehttp.NewProxy(serving(t, func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, name) }))
 	}
 	pool := newPool(proxyCalled("large"), proxyCalled("small"), proxyCalled("spare"))
-	serverOf := func(session int) string {
+	serverOf := func(client, port int) string {
 		w, r := httptest.NewRecorder(), httptest.NewRequest("GET", "/", nil)
-		r.AddCookie(&http.Cookie{Name: "sid", Value: fmt.Sprint(session)})
+		r.RemoteAddr = fmt.Sprintf("192.0.2.%d:%d", client, port)
 		pool.ServeHTTP(w, r)
 		return w.Body.String()
 	}
-	for session := range 20 {
-		first := serverOf(session)
+	for client := range 20 {
+		first := serverOf(client, 50001)
 		assert.NotEqual(t, "spare", first)
-		assert.Equal(t, first, serverOf(session))
+		assert.Equal(t, first, serverOf(client, 50002))
 	}
 	require.NoError(t, pool.Drain(t.Context(), "large"))
 	require.NoError(t, pool.Drain(t.Context(), "small"))
-	assert.Equal(t, "spare", serverOf(0))
+	assert.Equal(t, "spare", serverOf(0, 50001))
 }
 
 // A healthTransport answers each request with its status.
