@@ -63,10 +63,11 @@ func visit(t *testing.T, front *httptest.Server) *visitor {
 	return &visitor{t, front.URL, &http.Client{Transport: front.Client().Transport, Jar: jar, Timeout: patience}}
 }
 
-// belowApp returns a mux that has only the route /app/.
+// belowApp returns a mux that has the two routes of the manual's program.
 func belowApp(h http.Handler) http.Handler {
 	mux := http.NewServeMux()
 	mux.Handle("/app/", h)
+	mux.Handle("/app", h)
 	return mux
 }
 

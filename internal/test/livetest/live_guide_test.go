@@ -4,6 +4,7 @@ package livetest
 
 import (
 	"fmt"
+	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -82,12 +83,48 @@ func TestLinkedProxyOfTheReadmeMapsARedirectBack(t *testing.T) {
 	assert.Equal(t, row[2], res.Header.Get("Location"))
 }
 
+const firstHandler = `rewritehttp.Mount("/app", proxy)`
+
+// startFirstProxy starts the program of docs/proxies.md, with a handler from its table in place of the first.
+func startFirstProxy(t *testing.T, handler, backend string) *server {
+	source := firstBlock(t, manualSection(t, "proxies.md", "Choose a handler"), "go")
+	require.Contains(t, source, firstHandler)
+	dir, addr := t.TempDir(), live.ReserveAddr(t)
+	source = strings.NewReplacer("localhost:8080", addr, "127.0.0.1:9001", backend, firstHandler, handler).Replace(source)
+	require.NoError(t, os.WriteFile(filepath.Join(dir, "main.go"), []byte(source), 0o600))
+	return startMain(t, addr, dir)
+}
+
 func TestLinkedFirstProxyOfTheManual(t *testing.T) {
 	optin.Linked.Require(t)
-	section, dir, addr := manualSection(t, "proxies.md", "Choose a handler"), t.TempDir(), live.ReserveAddr(t)
-	source := strings.NewReplacer("localhost:8080", addr, "127.0.0.1:9001", echo(t)).Replace(firstBlock(t, section, "go"))
-	require.NoError(t, os.WriteFile(filepath.Join(dir, "main.go"), []byte(source), 0o600))
-	assert.Equal(t, "http://shop.example/a%2Fb?x=1", startMain(t, addr, dir).answer("shop.example", "/app/a%2Fb?x=1"))
+	proxy := startFirstProxy(t, firstHandler, echo(t))
+	assert.Equal(t, "http://shop.example/a%2Fb?x=1", proxy.answer("shop.example", "/app/a%2Fb?x=1"))
+	res, _ := proxy.get("shop.example", "/app?x=1", nil)
+	assert.Equal(t, "/app/?x=1", res.Header.Get("Location"), "so that relative links work")
+}
+
+func TestLinkedFirstProxyOfTheManualOnlyStrips(t *testing.T) {
+	optin.Linked.Require(t)
+	proxy := startFirstProxy(t, `rewritehttp.Mount("/app", rewritehttp.Public(proxy))`, echo(t))
+	assert.Equal(t, "http://shop.example/", proxy.answer("shop.example", "/app/"))
+	res, _ := proxy.get("shop.example", "/app", nil)
+	assert.Equal(t, "/app/", res.Header.Get("Location"))
+}
+
+// The backend answers as Next.js 16 does with the basePath /app.
+func TestLinkedFirstProxyOfTheManualServesAFrontPageWithoutASlash(t *testing.T) {
+	optin.Linked.Require(t)
+	backend := backendOf(t, func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Path == "/app/" {
+			http.Redirect(w, r, "/app", http.StatusPermanentRedirect)
+			return
+		}
+		fmt.Fprint(w, "echo ", r.URL.Path)
+	})
+	proxy := startFirstProxy(t, "rewritehttp.Handler(nil, nil, proxy)", backend)
+	res, _ := proxy.get("shop.example", "/app/", nil)
+	assert.Equal(t, "/app", res.Header.Get("Location"))
+	assert.Equal(t, "/app", proxy.answer("shop.example", "/app"))
 }
 
 func TestLinkedGuideProxyOnEntries(t *testing.T) {

@@ -28,6 +28,23 @@ func TestRemedyForAnApplicationThatRemovesItsFinalSlash(t *testing.T) {
 	assert.Equal(t, http.StatusOK, get(mux, "/app").Code)
 }
 
+// Vite 8 with the base /app/ answers like this.
+func TestRemedyForAnApplicationThatNeedsItsFinalSlash(t *testing.T) {
+	proxy := rewritehttp.NewProxy(serving(t, func(w http.ResponseWriter, r *http.Request) {
+		if !strings.HasPrefix(r.URL.Path, "/app/") {
+			http.NotFound(w, r)
+		}
+	}))
+	handler := rewritehttp.Handler(nil, nil, proxy)
+	mux := http.NewServeMux()
+	mux.Handle("/app/", handler)
+	assert.Equal(t, "/app/", follow(mux, "/app"))
+	assert.Equal(t, http.StatusOK, get(mux, "/app/").Code)
+
+	mux.Handle("/app", handler)
+	assert.Equal(t, http.StatusNotFound, get(mux, "/app").Code)
+}
+
 func TestRemedyForAFrontPageThatRedirectsToItself(t *testing.T) {
 	proxy := rewritehttp.NewProxy(serving(t, func(w http.ResponseWriter, r *http.Request) {
 		w.Header()["Set-Cookie"] = []string{"a=1; Path=/app", "b=1; Path=/app/"}
