@@ -1,6 +1,6 @@
 package livetest
 
-// What docs/uploads.md says about WebDAV, with that of Apache.
+// What docs/uploads.md and docs/troubleshooting.md say about WebDAV, with that of Apache.
 
 import (
 	"fmt"
@@ -21,7 +21,9 @@ import (
 )
 
 // startWebDAV starts an Apache that has WebDAV in the folders /app and /other.
-func startWebDAV(t *testing.T) *url.URL {
+func startWebDAV(t *testing.T) *url.URL { return startWebDAVCalled(t, "localhost") }
+
+func startWebDAVCalled(t *testing.T, serverName string) *url.URL {
 	apache, addr := live.FindApp(t, "apache2", "apache2"), live.ReserveAddr(t)
 	root, err := os.MkdirTemp("", "webdav") // Apache may run as another user, who cannot enter t.TempDir
 	require.NoError(t, err)
@@ -33,12 +35,13 @@ func startWebDAV(t *testing.T) *url.URL {
 	startApacheAt(t, apache, addr, fmt.Sprintf(`
 LoadModule dav_module /usr/lib/apache2/modules/mod_dav.so
 LoadModule dav_fs_module /usr/lib/apache2/modules/mod_dav_fs.so
+ServerName %[2]s
 DocumentRoot %[1]s
 DavLockDB %[1]s/locks
 <LocationMatch ^/(app|other)/>
 Dav On
 </LocationMatch>
-`, root))
+`, root, serverName))
 	return &url.URL{Scheme: "http", Host: addr}
 }
 
@@ -107,6 +110,43 @@ func TestAppsWebDAVStaysBelowThePathOfTheTarget(t *testing.T) {
 		assert.Equal(t, http.StatusCreated, putAndMove(v, path))
 		assert.Equal(t, "text", v.get(path).body)
 	}
+}
+
+func TestAppsWebDAVWithAnHTTPSServerNameNeedsTheClientsURL(t *testing.T) {
+	target := startWebDAVCalled(t, "https://shop.example")
+	proxy := rewritehttp.NewProxy(target.JoinPath("app"))
+	mounted := visit(t, httptest.NewTLSServer(stripsAndRestores(proxy)))
+	assert.Equal(t, http.StatusBadGateway, putAndMove(mounted, "/app/b.txt"))
+
+	public := visit(t, httptest.NewTLSServer(onlyStrips(proxy)))
+	assert.Equal(t, http.StatusCreated, putAndMove(public, "/app/b.txt"))
+	assert.Equal(t, "text", public.get("/app/b.txt").body)
+	assert.Equal(t, http.StatusBadRequest, putAndMove(public, "/other/b.txt"))
+
+	unchanged := visit(t, httptest.NewTLSServer(keepsPrefix(rewritehttp.NewProxy(target))))
+	assert.Equal(t, http.StatusCreated, putAndMove(unchanged, "/app/c.txt"), "it needs no transport of its own")
+}
+
+// The mount leads to the root of Apache, whose folder /app the client knows as /app/app.
+func TestAppsWebDAVWithAnotherTargetNeedsAPlainServerName(t *testing.T) {
+	const from, to = "/app/other/a.txt", "/app/other/b.txt"
+	move := func(serverName string, wrap func(http.Handler) http.Handler) (*visitor, int) {
+		proxy := rewritehttp.NewProxy(startWebDAVCalled(t, serverName))
+		v := visit(t, httptest.NewTLSServer(wrap(proxy)))
+		require.Equal(t, http.StatusCreated, v.send("MKCOL", "/app/app/other", nil, "").status)
+		require.Equal(t, http.StatusCreated, v.send("PUT", from, nil, "text").status)
+		return v, v.send("MOVE", from, fields{"Destination": v.origin + to}, "").status
+	}
+	_, status := move("https://shop.example", stripsAndRestores)
+	assert.Equal(t, http.StatusBadGateway, status)
+
+	v, status := move("https://shop.example", onlyStrips)
+	assert.Equal(t, http.StatusCreated, status)
+	assert.Equal(t, "text", v.get("/app"+to).body, "the file is in the wrong folder")
+
+	v, status = move("shop.example", stripsAndRestores)
+	assert.Equal(t, http.StatusCreated, status)
+	assert.Equal(t, "text", v.get(to).body)
 }
 
 func TestAppsWebDAVStaysInTheFolderOfATenant(t *testing.T) {

@@ -13,6 +13,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
+	"github.com/readdress/readdress/internal/test/repo"
+	"github.com/readdress/readdress/observehttp"
 	"github.com/readdress/readdress/rewrite/rewritehttp"
 )
 
@@ -52,6 +54,26 @@ func TestDeletingAHeaderThatConnectionNames(t *testing.T) {
 	header := http.Header{"Connection": {"X-Hop"}, "X-Hop": {"1"}}
 	assert.Equal(t, http.StatusBadRequest, codeOf(proxy, header, nil))
 	assert.Equal(t, http.StatusOK, codeOf(middleware, header, nil))
+}
+
+func TestADestinationHasToLieBelowThePrefix(t *testing.T) {
+	var rec observehttp.Record
+	mount := rewritehttp.Mount("/app", rewritehttp.NewProxy(serving(t, discardBody).JoinPath("files")))
+	h := observehttp.Handler(mount, func(_ *http.Request, latest observehttp.Record) { rec = latest })
+	move := func(destination string) {
+		r := httptest.NewRequest("MOVE", "/app/a", nil)
+		r.Header.Set("Destination", destination)
+		h.ServeHTTP(httptest.NewRecorder(), r)
+	}
+	const cause = "Destination leads outside"
+	assert.Contains(t, repo.Read(t, troubleshootingPage), "`"+cause+"`")
+	for _, destination := range []string{"http://example.com/other/b", "http://other.example/app/b", "b"} {
+		move(destination)
+		assert.Equal(t, http.StatusBadRequest, rec.Status, destination)
+		assert.ErrorContains(t, rec.Err, cause, destination)
+	}
+	move("http://example.com/app/b")
+	assert.Equal(t, http.StatusOK, rec.Status)
 }
 
 func TestFindingTheErrorOfAReplacedBody(t *testing.T) {
