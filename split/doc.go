@@ -53,8 +53,12 @@
 //
 // A Picker knows nothing about health. A backend without healthy endpoints keeps its share
 // too, and those requests should get a 503. To give its share to the others instead, pass
-// the backends through [Renormalize]. The manual has recipes for [health that is checked for each request],
-// and for [a standby backend].
+// the backends through [Renormalize].
+//
+// To check health for each request, call [Picker.PickExcept], and skip the Invalid backends too. Each pick asks about
+// every backend, so your function should only read a state. It may also depend on the request, for example to skip
+// other zones. The weight 0 makes no standby, so put standbys into a second Picker, and ask that if the first returns an
+// error. With net/http, use the Pool of package splithttp, which has health checks and standbys.
 //
 // # Picking by load
 //
@@ -130,7 +134,4 @@
 // divisor keep the table short. A cycle above 65,536 has no table to build, but Pick then takes about
 // 150 ns among 1,000 backends, instead of 10 ns. BenchmarkNew and BenchmarkPick gave these times on an
 // AMD EPYC.
-//
-// [health that is checked for each request]: https://github.com/readdress/readdress/blob/main/docs/health.md#check-health-for-each-request
-// [a standby backend]: https://github.com/readdress/readdress/blob/main/docs/health.md#a-standby-backend
 package split

@@ -1,6 +1,6 @@
 package manual_test
 
-// The manual's recipes for health that is checked for each request, and for a standby backend.
+// What the manual and the comment of package split say about health and standbys with a picker of one's own.
 
 import (
 	"fmt"

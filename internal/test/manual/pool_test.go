@@ -101,6 +101,20 @@ func TestASessionStaysOnOneServerUntilOnlyTheStandbyIsLeft(t *testing.T) {
 	assert.Equal(t, "spare", serverOf(0, 50001))
 }
 
+func TestOnlyACheckTakesTheSessionsFromAServerThatSends5xx(t *testing.T) {
+	proxyWith := func(status int) *httputil.ReverseProxy {
+		return proxyToApp(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(status) })
+	}
+	pool := newPool(proxyWith(500), proxyWith(503), proxyWith(200))
+	first := get(pool, "/").Code
+	assert.GreaterOrEqual(t, first, 500)
+	for range 10 {
+		assert.Equal(t, first, get(pool, "/").Code)
+	}
+	require.NoError(t, pool.Check("/healthz", time.Minute))
+	assert.Equal(t, http.StatusOK, get(pool, "/").Code)
+}
+
 // A healthTransport answers each request with its status.
 type healthTransport struct{ status atomic.Int32 }
 
