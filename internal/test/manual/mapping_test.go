@@ -72,6 +72,24 @@ func TestAPathThatDoesNotFitATemplatePassesIt(t *testing.T) {
 	}
 }
 
+func TestRemedyForACookieThatKeepsThePathOfTheTarget(t *testing.T) {
+	for _, action := range []rewrite.Action{
+		rewrite.RewritePathTemplate("/u/{id}/login", "/users/{id}/me/login"),
+		rewrite.RewritePath(`^/u/(\d+)/login$`, "/users/$1/me/login"),
+	} {
+		proxy := rewritehttp.NewProxy(&url.URL{Scheme: "http", Host: "web", Path: "/store"})
+		proxy.Transport = inProcess(sessions("sid", "/store"))
+		h := rewritehttp.Handler(programAt(rewrite.AfterLocation, action), nil, proxy)
+		assert.Equal(t, "sid=1; Path=/store", get(h, "/u/7/login").Header().Get("Set-Cookie"), action)
+
+		mappings := mappingsOf(t, rewrite.Mapping{Kind: rewrite.MapCookiePath, From: "/store", To: "/"})
+		proxy.ModifyResponse = rewritehttp.ModifyResponse(func(res *http.Response) rewrite.Inverse {
+			return rewritehttp.Inverse(res.Request).With(mappings)
+		})
+		assert.Equal(t, "sid=1; Path=/", get(h, "/u/7/login").Header().Get("Set-Cookie"), action)
+	}
+}
+
 func TestMiddlewareLeavesMappingBackToAProxy(t *testing.T) {
 	program := rewrite.MustCompile([]rewrite.Rule{{Action: rewrite.TrimPathPrefix("/api")}}, nil)
 	app := http.RedirectHandler("/login", http.StatusFound)
