@@ -87,17 +87,21 @@ func TestLiveEdgeWithIPHash(t *testing.T) {
 		after("upstream shop {", " "+advised(t, "ip_hash")+";"),
 		after("shop := new(splithttp.Pool)\n", advised(t, "shop.SessionOf")+" = clientIP\n"), declaring(clientIP), importing("net"),
 	}
+	var choices [][]string // of nginx and of the program
 	beside(t, func(t *testing.T, e *edge, _ bool) {
-		used := make(map[string]bool)
+		var chosen []string
 		for network := range byte(30) { // nginx hashes only the first three bytes of an address
 			dialer := &net.Dialer{LocalAddr: &net.TCPAddr{IP: net.IPv4(127, 0, network, 1)}}
 			e.transport.DialContext = dialer.DialContext
 			first, second := e.page("/shop/"), e.page("/shop/") // each on a connection of its own
 			assert.Equal(t, first, second)
-			used[first] = true
+			chosen = append(chosen, first)
 		}
-		assert.Len(t, used, 2)
+		assert.Subset(t, chosen, []string{"a shop.example/", "b shop.example/"})
+		choices = append(choices, chosen)
 	}, edits...)
+	require.Len(t, choices, 2)
+	assert.NotEqual(t, choices[0], choices[1])
 }
 
 func TestLiveEdgeLeavesCompressionToTheBackends(t *testing.T) {
@@ -158,7 +162,7 @@ func TestLiveEdgeThatMergesSlashes(t *testing.T) {
 		if !isNginx {
 			assert.Equal(t, "/shop/home", e.send(e.request("GET", "/shop//login", nil)).Header.Get("Location"))
 		}
-	}, edit{"checkHeader(mux)", "checkHeader(" + merging + ")"}, importing("github.com/readdress/readdress/rewrite"))
+	}, edit{"screenRequests(mux)", "screenRequests(" + merging + ")"}, importing("github.com/readdress/readdress/rewrite"))
 }
 
 // renew writes a new key, and a certificate that has the given serial number.
