@@ -14,13 +14,18 @@ import (
 // A builder collects the faults of a file and the warnings about it.
 type builder struct {
 	faults, warnings sheet.Findings
-	isReported       map[string]bool
+	isReported       map[rowFault]bool
+}
+
+type rowFault struct {
+	line int
+	text string
 }
 
 // build returns the list of the rows that it can read, even if the file has faults.
 func build(data []byte) (*List, sheet.Findings) {
 	file, faults := sheet.Read(data)
-	b := &builder{faults: faults, warnings: file.Warnings, isReported: make(map[string]bool)}
+	b := &builder{faults: faults, warnings: file.Warnings, isReported: make(map[rowFault]bool)}
 	rows := b.newRoutes(file.Rows)
 	if err := linkTests(rows); err != nil { // the lookups below would be slow
 		return nil, append(b.faults, err)
@@ -40,10 +45,10 @@ func build(data []byte) (*List, sheet.Findings) {
 
 // report adds a fault of a row once, although the row may have several routes.
 func (b *builder) report(r *redirect, format string, args ...any) {
-	fault := fmt.Sprintf("line %d: %s", r.line, fmt.Sprintf(format, args...))
+	fault := rowFault{r.line, fmt.Sprintf(format, args...)}
 	if !b.isReported[fault] {
 		b.isReported[fault] = true
-		b.faults = append(b.faults, errors.New(fault))
+		b.faults.AddAt(fault.line, "%s", fault.text)
 	}
 }
 
@@ -56,7 +61,7 @@ func (b *builder) checkPatterns(table *route.Table[*redirect], rows []rowRoute) 
 		}
 		switch r := rows[e.Index]; {
 		case !hasFinding(r.Pattern, hideSeparators):
-			b.warnings.Addf("line %d: %v", r.Value.line, e.Err)
+			b.warnings.AddAt(r.Value.line, "%v", e.Err)
 		case !hasFinding(r.Pattern, hideSeparators, hidePunctuation):
 			b.warnOfPattern(r.Value.line)
 		default:

@@ -262,3 +262,10 @@ func TestAPathThatBrowsersTakeForAHostGetsNoToken(t *testing.T) {
 	ask, _ := load(t, "/a,///b.example/")
 	assert.Equal(t, "301 ///b.example/?gclid=2", ask("/a?token=1&gclid=2"))
 }
+
+func TestEachFaultBeginsWithItsLineInTheOrderOfTheFile(t *testing.T) {
+	_, err := Parse([]byte("from,to\n/a,/b\n/a,/c\n/d,ftp://e\n/f,\"/g\n"))
+	assert.Regexp(t, `^line 3: line 2 redirects .*\nline 4: .*\nline 5: .*put the whole cell in quotes`, err.Error())
+	_, err = Parse([]byte("from,to\n/a,/b\n/caf\xe9,/c\n"))
+	assert.ErrorContains(t, err, "line 3: the text is not UTF-8")
+}

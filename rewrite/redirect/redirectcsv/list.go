@@ -31,8 +31,10 @@ type List struct {
 func Parse(data []byte) (*List, error) {
 	list, faults := build(data)
 	if len(faults) > 0 {
+		faults.Sort()
 		return nil, faults
 	}
+	list.warnings.Sort()
 	return list, nil
 }
 

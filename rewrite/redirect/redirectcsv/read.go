@@ -54,11 +54,11 @@ func (b *builder) newRoutes(rows []sheet.Row) (routes []rowRoute) {
 		b.warnOfAccent(row)
 		next, err := newRoute(row)
 		if err != nil {
-			b.faults.Addf("line %d: %w", row.Line, err)
+			b.faults.AddAt(row.Line, "%w", err)
 			continue
 		}
 		if next.Value.to == nil && sheet.IsAddress(row.To) {
-			b.warnings.Addf("line %d: the status is 410, so the new address is not used", row.Line)
+			b.warnings.AddAt(row.Line, "the status is 410, so the new address is not used")
 		}
 		if parameter.MatchString(row.From) { // the table cannot see that, because it gets the braces escaped
 			b.warnOfPattern(row.Line)
@@ -79,7 +79,7 @@ var invisible = regexp.MustCompile(`[^\P{Cf}\x{200C}\x{200D}]`)
 func (b *builder) warnOfInvisible(r sheet.Row) {
 	found := invisible.FindString(r.From + r.To)
 	if found != "" {
-		b.warnings.Addf("line %d: an address has the invisible character %+q: remove it, or write %s if it is meant", r.Line, found, url.PathEscape(found))
+		b.warnings.AddAt(r.Line, "an address has the invisible character %+q: remove it, or write %s if it is meant", found, url.PathEscape(found))
 	}
 }
 
@@ -90,8 +90,8 @@ var separateAccent = regexp.MustCompile(`[\x{0300}-\x{036F}\x{3099}\x{309A}]`)
 func (b *builder) warnOfAccent(r sheet.Row) {
 	found := separateAccent.FindString(r.From + r.To)
 	if found != "" {
-		b.warnings.Addf("line %d: an address has the accent %+q apart from its letter, while most links have the two as one character: "+
-			"type that letter again, or write %s if it is meant", r.Line, found, url.PathEscape(found))
+		b.warnings.AddAt(r.Line, "an address has the accent %+q apart from its letter, while most links have the two as one character: "+
+			"type that letter again, or write %s if it is meant", found, url.PathEscape(found))
 	}
 }
 
@@ -99,7 +99,7 @@ func (b *builder) warnOfAccent(r sheet.Row) {
 var parameter = regexp.MustCompile(`\{[\pL_][\pL\d_-]*(?:\.\.\.)?\}`)
 
 func (b *builder) warnOfPattern(line int) {
-	b.warnings.Addf("line %d: the old address looks like a pattern, but is matched as it is written", line)
+	b.warnings.AddAt(line, "the old address looks like a pattern, but is matched as it is written")
 }
 
 func newRedirect(r sheet.Row) (*redirect, error) {

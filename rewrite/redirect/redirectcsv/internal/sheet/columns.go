@@ -134,7 +134,7 @@ func (s sheet) faultyAddresses(c columns) int {
 // warnOfOrder says why the header, if there is one, does not decide on the order of the columns.
 func (s sheet) warnOfOrder(why string) {
 	if s.header.line != 0 {
-		s.warnings.Addf("line %d: the header %s, so the old address is taken to come first: write from and to", s.header.line, why)
+		s.warnings.AddAt(s.header.line, "the header %s, so the old address is taken to come first: write from and to", why)
 	}
 }
 

@@ -183,7 +183,7 @@ func (s sheet) warnOfDoubtfulHeader(rows []row) {
 		isDoubtful = hasRival || !hasList || strings.ContainsAny(cell, "0123456789")
 	}
 	if isDoubtful {
-		s.warnings.Addf("line %d: this is taken for the header: if %.128q is an address, it lacks its leading slash", header.line, cell)
+		s.warnings.AddAt(header.line, "this is taken for the header: if %.128q is an address, it lacks its leading slash", cell)
 	}
 }
 

@@ -78,7 +78,7 @@ func readFile(data []byte) (f file) {
 	text := textfile.Decode(data)
 	beginsWithNUL := strings.Contains(text[:min(2, len(text))], "\x00") // as UTF-32 does, and UTF-16 without its mark
 	if beginsWithNUL || !utf8.ValidString(text) {
-		f.faults.Addf("the text is not UTF-8, or has a damaged character: check that the file is complete, and save it as CSV UTF-8")
+		f.faults.AddAt(firstDamagedLine(text), "the text is not UTF-8, or has a damaged character: check that the file is complete, and save it as CSV UTF-8")
 		return f
 	}
 	if !strings.Contains(text, "\n") {
@@ -95,6 +95,12 @@ func readFile(data []byte) (f file) {
 		}
 	}
 	return f
+}
+
+// firstDamagedLine returns the first line that is not UTF-8, or else 1.
+func firstDamagedLine(text string) int {
+	lines := strings.Split(text, "\n")
+	return 1 + max(slices.IndexFunc(lines, func(line string) bool { return !utf8.ValidString(line) }), 0)
 }
 
 // isPairs reports whether there are two columns, with nothing but addresses below the first row.
@@ -145,7 +151,8 @@ func split(text string, separator rune) (f file) {
 			if isComment {
 				f.comments = append(f.comments, row{line: fault.StartLine})
 			} else {
-				f.faults.Addf("%w: put the whole cell in quotes, and double each quote within it", err)
+				f.faults.AddAt(fault.StartLine, "%w at line %d, column %d: put the whole cell in quotes, and double each quote within it",
+					fault.Err, fault.Line, fault.Column)
 			}
 			continue
 		}
@@ -161,8 +168,8 @@ func (f *file) add(line int, cells []string) {
 		cells[i] = strings.TrimSpace(cell)
 	}
 	if slices.ContainsFunc(cells[len(r.cells):], isFilled) {
-		f.faults.Addf("line %d: the row has more than %d columns: delete those that only have notes, "+
-			"and give each redirect a line of its own", line, maxColumns)
+		f.faults.AddAt(line, "the row has more than %d columns: delete those that only have notes, "+
+			"and give each redirect a line of its own", maxColumns)
 	}
 	if slices.ContainsFunc(r.cells, isFilled) {
 		r.names = r.countNames()

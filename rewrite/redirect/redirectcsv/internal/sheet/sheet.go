@@ -29,7 +29,7 @@ func Read(data []byte) (list List, faults Findings) {
 	s := sheet{warnings: &list.Warnings}
 	for _, r := range slices.Concat(f.rows, f.comments) {
 		if r.hidesRow {
-			s.warnings.Addf("line %d: a quoted cell goes on in the lines below, which are not read as rows: if they are rows, remove the quotes", r.line)
+			s.warnings.AddAt(r.line, "a quoted cell goes on in the lines below, which are not read as rows: if they are rows, remove the quotes")
 		}
 	}
 	s.header, s.list = cutHeader(f.rows)
@@ -43,7 +43,7 @@ func Read(data []byte) (list List, faults Findings) {
 	for _, r := range s.list {
 		status, err := c.statusOf(r)
 		if err != nil {
-			f.faults.Addf("line %d: %w", r.line, err)
+			f.faults.AddAt(r.line, "%w", err)
 			continue
 		}
 		list.Rows = append(list.Rows, Row{r.line, r.cell(c.from), r.cell(c.to), status, isCut(r, c)})
@@ -77,8 +77,8 @@ func (s sheet) checkNarrowing(c columns) (faults Findings) {
 			return match[1] != "" || cell != "" && !strings.Contains(strings.ToLower(r.cell(c.from)), strings.ToLower(cell))
 		}
 		if slices.ContainsFunc(s.list, narrows) && slices.ContainsFunc(s.list, isNotInAddress) {
-			faults.Addf("line %d: the column %.128q seems to limit its rows, but is not read: "+
-				"delete the rows that are not in force, move any host or query into its old address, and then remove the column", s.header.line, name)
+			faults.AddAt(s.header.line, "the column %.128q seems to limit its rows, but is not read: "+
+				"delete the rows that are not in force, move any host or query into its old address, and then remove the column", name)
 		}
 	}
 	return faults

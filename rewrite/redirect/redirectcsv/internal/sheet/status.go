@@ -99,7 +99,7 @@ func (s sheet) guessStatus(isRecognised bool, words int) int {
 		case isLikeCode && s.has(column, isFaultyStatus):
 			faulty = column // a later column with valid statuses still wins
 		case hasMostlyStatuses, isLikeCode && s.has(column, statusHint.MatchString):
-			s.warnings.Addf("line %d: %s is not read: if it has the status, call it status", max(s.header.line, 1), s.nameOrNumber(column))
+			s.warnings.AddAt(max(s.header.line, 1), "%s is not read: if it has the status, call it status", s.nameOrNumber(column))
 		}
 	}
 	return faulty
