@@ -300,5 +300,5 @@ func TestLinkedEdgeReloadsAndStops(t *testing.T) {
 	logged, err := os.ReadFile(filepath.Join(e.dir, "log"))
 	require.NoError(t, err)
 	assert.Contains(t, string(logged), "path=/admin/users status=401")
-	assert.Contains(t, string(logged), "the old servers stay: servers.txt: write one or more servers")
+	assert.Contains(t, string(logged), "the reload has failed: servers.txt: write one or more servers")
 }
