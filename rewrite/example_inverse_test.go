@@ -1,3 +1,5 @@
+// Mapping responses back, by examples.
+
 package rewrite_test
 
 import (

@@ -1,3 +1,5 @@
+// Mapping a response back after rules with path templates, and after chains of rules.
+
 package rewrite_test
 
 import (

@@ -1,8 +1,14 @@
+// What an Inverse makes of the headers of a response, however the upstream spells them. A cookie
+// reaches on the client's side what it reaches on the upstream's.
+
 package rewrite_test
 
 import (
+	"cmp"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
 
 	"github.com/readdress/readdress/internal/test/testseed"
 	"github.com/readdress/readdress/rewrite"
@@ -233,4 +239,176 @@ func TestAPrivateAddressWithoutAPublicURLIsRemoved(t *testing.T) {
 		}
 	}
 	wayBack{Header: "Location", In: "http:///other", Want: "http:///other"}.check(t, rewrite.Inverse{})
+}
+
+func TestRawBytesInAResponseMatchTheirEscapes(t *testing.T) {
+	for _, c := range []struct {
+		action              rewrite.Action
+		header, value, want string
+	}{
+		{rewrite.ReplacePathPrefix("/app", "/caf%C3%A9"), "Location", "/café/é", "/app/é"},
+		{rewrite.ReplacePathPrefix("/app", "/a%20b%7C"), "Refresh", "0; url=/a b|/c", "0; url=/app/c"},
+		{rewrite.ReplacePathPrefix("/app", "/caf%C3%A9"), "Set-Cookie", "a=1; Path=/café", "a=1; Path=/app"},
+		{rewrite.ReplacePathPrefix("/app", "/a%5Cb"), "Location", `/a\b/c`, `/a\b/c`}, // to a browser, that is /a/b/c
+		{rewrite.ReplacePathPrefix("/app", "/a%2Fb"), "Location", "/a/b/c", "/a/b/c"},
+		{rewrite.ReplacePathPrefix("/app", "/a%25"), "Location", "/a%/c", "/a%/c"},
+		{rewrite.RewritePathTemplate("/app/{id}", "/caf%C3%A9/{id}.html"), "Location", "/café/8.html", "/app/8"},
+		{rewrite.RewriteURL("/app/{id}", "/caf%C3%A9?id={id}"), "Location", "/café?id=8", "/app/8"},
+		{rewrite.RewriteURL("/app/{id}", "/caf%C3%A9?id={id}"), "Location", "/thé", "/thé"},
+		{rewrite.RewritePathTemplate("/app/{id}", "/{id}/page"), "Set-Cookie", "a=1; Path=/a|b/page", "a=1; Path=/app/a|b"},
+	} {
+		_, v := inverseAfter("/app/7", "", actions(c.action))
+		got, _ := inverseMethods[c.header](v, c.value)
+		assert.Equal(t, c.want, got, "%v", c.action)
+	}
+}
+
+func TestAnUpgradeOfTheRequestsOwnURLIsKeptInAnySpelling(t *testing.T) {
+	for _, host := range []string{"shop.example", "shop.example:80"} {
+		client := rewrite.URL{Scheme: "http", Host: host, Path: "/caf%C3%A9", RawQuery: "q=%C3%A9"}
+		backend := client
+		backend.Scheme = "https"
+		for _, location := range []string{"https://shop.example/caf%C3%A9?q=%C3%A9", "https://shop.example/caf%c3%a9?q=é", "https://shop.example/café?q=%C3%A9"} {
+			got, _ := rewrite.NewInverse(client, backend, rewrite.Result{}).Location(location)
+			assert.Equal(t, location, got, "http would make a loop for %s", host)
+		}
+	}
+}
+
+func TestUnicodeAndPunycodeNameOneBackend(t *testing.T) {
+	client := rewrite.URL{Scheme: "https", Host: "shop.example", Path: "/"}
+	spellings := []string{"bücher.example", "BÜCHER.example.", "xn--bcher-kva.example"}
+	for _, configured := range spellings {
+		asBackend := rewrite.NewInverse(client, rewrite.URL{Scheme: "http", Host: configured + ":81", Path: "/"}, rewrite.Result{})
+		asAlias := rewrite.NewInverse(client, rewrite.URL{Scheme: "http", Host: "web", Path: "/"}, rewrite.Result{}, configured+":81")
+		for _, written := range append(spellings, "b%C3%BCcher.example") {
+			for _, v := range []rewrite.Inverse{asBackend, asAlias} {
+				location, _ := v.Location("http://" + written + ":81/a")
+				assert.Equal(t, "https://shop.example/a", location, "%s for %s", written, configured)
+				cookie, _ := v.SetCookie("a=1; Domain=." + written)
+				assert.Equal(t, "a=1; Domain=shop.example", cookie, "%s for %s", written, configured)
+			}
+		}
+		_, changed := asBackend.Location("http://bucher.example:81/a")
+		assert.False(t, changed)
+		destination, _ := asBackend.Destination("https://shop.example/b")
+		assert.Equal(t, "http://xn--bcher-kva.example:81/b", destination)
+	}
+}
+
+// Names are scanned eight bytes at a time, so the odd letter has to be tried in every position.
+func TestALetterOfANameIsConvertedWhereverItStands(t *testing.T) {
+	client := rewrite.URL{Scheme: "https", Host: "shop.example", Path: "/"}
+	for length := 1; length <= 25; length++ {
+		name := strings.Repeat("a", length)
+		v := rewrite.NewInverse(client, rewrite.URL{Scheme: "http", Host: name, Path: "/"}, rewrite.Result{})
+		for i := range length {
+			for _, letter := range []string{"%61", "\uff41"} { // escaped, and in full width
+				written := name[:i] + letter + name[i+1:]
+				location, _ := v.Location("http://" + written + "/a")
+				assert.Equal(t, "https://shop.example/a", location, written)
+			}
+		}
+	}
+}
+
+// pathMatch is RFC 6265, section 5.1.4.
+func pathMatch(cookie, request string) bool {
+	rest, ok := strings.CutPrefix(request, cookie)
+	return ok && (rest == "" || strings.HasSuffix(cookie, "/") || rest[0] == '/')
+}
+
+// Every Path that has to do with the prefix that was put, below it or above it,
+// is sent for the same pages on both sides.
+func TestCookiePathReachesTheSame(t *testing.T) {
+	prefixes := []string{"/", "/a", "/a/b", "/c"}
+	rests := []string{"/", "/a", "/a/", "/a/b", "/a/b/c", "/ab", "//a", "/b"}
+	var paths []string
+	for _, p := range append([]string{"/", "/a/b/c", "/c/a", "/c/a/b", "/a/b/a"}, prefixes[1:]...) {
+		paths = append(paths, p, strings.TrimSuffix(p, "/")+"/")
+	}
+	kept, moved := 0, 0
+	for _, cut := range prefixes {
+		for _, put := range prefixes {
+			p := program(rewrite.ReplacePathPrefix(cut, put))
+			client := rewrite.URL{Scheme: "http", Host: "x.com", Path: strings.TrimSuffix(cut, "/") + "/x"}
+			k, err := applyHooks(p, client)
+			if err != nil {
+				t.Fatal(err)
+			}
+			was, is, _ := k.prefixes()
+			for _, path := range paths {
+				if !pathMatch(path, is+"/") && !pathMatch(is+"/", path) {
+					continue // elsewhere
+				}
+				got, _ := k.inverse().SetCookie("a=1; Path=" + path)
+				got = strings.TrimPrefix(got, "a=1; Path=")
+				for _, rest := range rests {
+					if pathMatch(path, is+rest) != pathMatch(got, was+rest) {
+						t.Errorf("%s became %s: Path=%s became %s, of which one is sent for %s and the other not for %s", cut, put, path, got, is+rest, was+rest)
+					}
+				}
+				if got == path {
+					kept++
+				} else {
+					moved++
+				}
+			}
+		}
+	}
+	if kept < 20 || moved < 40 {
+		t.Errorf("%d Paths stayed and %d moved", kept, moved)
+	}
+}
+
+// Clients keep one cookie for each Path, so a login through a template needs the same one as a logout beside it.
+func TestATemplateDoesNotChangeHowAPrefixComesBack(t *testing.T) {
+	login := rewrite.RewriteURL("/login/{with}", "/auth?with={with}")
+	for _, prefix := range actions(rewrite.TrimPathPrefix("/app"), rewrite.StripPathSegments(1), rewrite.ReplacePathPrefix("/app", "/")) {
+		for _, base := range []string{"", "/store"} {
+			for _, request := range []string{"/app/login/mail", "/app//login/mail"} {
+				_, beside := inverseAfter(request, base, actions(prefix))
+				_, through := inverseAfter(request, base, actions(prefix, login))
+				for _, path := range []string{cmp.Or(base, "/"), base + "/", base + "/cart", base + "/cart/"} {
+					want, _ := beside.SetCookie("a=1; Path=" + path)
+					got, _ := through.SetCookie("a=1; Path=" + path)
+					assert.Equal(t, want, got, "%v, %s in front of %s, Path=%s", prefix, base, request, path)
+				}
+			}
+		}
+	}
+}
+
+func TestTheRootOfACookieAfterATemplate(t *testing.T) {
+	trim := rewrite.TrimPathPrefix("/app")
+	for _, c := range []struct {
+		actions []rewrite.Action
+		want    string
+	}{
+		{actions(trim, rewrite.RewriteURL("/login/{with}", "/auth?with={with}")), "/app"},
+		{actions(rewrite.RewriteURL("/app/login/{with}", "/app/auth?with={with}"), trim), "/app"},
+		{actions(trim, rewrite.RewritePathTemplate("/{rest...}", "/{rest}?seen=1")), "/app"},
+		{actions(rewrite.RewriteURL("shop.example/app/{rest...}", "/{rest}")), "/app"},
+		{actions(trim, rewrite.RewritePathTemplate("/login/{with}", "/auth/{with}")), "/app"},
+		{actions(trim, rewrite.RewritePathTemplate("/login/mail", "/")), "/app"},
+		{actions(trim, rewrite.RewritePath(`^/login/(\w+)$`, "/auth/$1")), "/app"},
+		{actions(trim, rewrite.SetPath("/auth")), "/app"},
+		{actions(rewrite.RewritePath(`^/app/(.+)`, "/v2/$1")), "/app"},
+		{actions(rewrite.RewritePath(`^/app/(.+)`, "/v2/app/$1")), "/app"},
+		{actions(rewrite.RewritePath(`^/app/login/(.+)`, "/login/$1")), "/app/login"},
+		{actions(rewrite.RewritePath(`^/(app/.+)`, "/v2/$1")), "/"},
+		{actions(rewrite.RewritePathTemplate("/app/login/mail", "/")), "/"},
+		{actions(rewrite.RewritePathTemplate("/app/login/{with}", "/inner/{with}"), rewrite.TrimPathPrefix("/inner")), "/"},
+		{actions(trim, rewrite.RewriteURL("/login/{with}", "auth.internal/auth/{with}")), "/app"},
+	} {
+		_, v := inverseAfter("/app/login/mail", "", c.actions)
+		got, _ := v.SetCookie("a=1; Path=/")
+		assert.Equal(t, "a=1; Path="+c.want, got, "%v", c.actions)
+	}
+}
+
+func TestACookieKeepsTheFinalSlashOfATemplate(t *testing.T) {
+	_, v := inverseAfter("/docs/7/", "", actions(rewrite.RewritePathTemplate("/docs/{id}/{$}", "/d/{id}")))
+	got, _ := v.SetCookie("a=1; Path=/d/7")
+	assert.Equal(t, "a=1; Path=/docs/7/", got)
 }

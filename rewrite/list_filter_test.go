@@ -1,3 +1,5 @@
+// The filter that chooses among the expressions of a long list: its results, its limits and its costs.
+
 package rewrite_test
 
 import (

@@ -1,3 +1,5 @@
+// Explicit mappings: their JSON form, what CompileMappings refuses, and what they make of a header.
+
 package rewrite_test
 
 import (

@@ -1,3 +1,5 @@
+// What the query actions do with unusual pairs and names, and in long chains.
+
 package rewrite_test
 
 import (

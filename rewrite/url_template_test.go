@@ -1,3 +1,5 @@
+// RewriteURL, whose templates have a host, a path and a query: what it does, and how it is mapped back.
+
 package rewrite_test
 
 import (
