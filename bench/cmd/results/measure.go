@@ -37,7 +37,7 @@ var packages = []string{
 // peers are the modules whose versions are reported, by the folder of the module that requires them.
 var peers = map[string][]string{
 	".": {
-		"github.com/caddyserver/caddy/v2", "github.com/go-chi/chi/v5", "github.com/go-kratos/kratos/v2",
+		"github.com/caddyserver/caddy/v2", "github.com/go-chi/chi/v5", "github.com/go-kratos/kratos/v3",
 		"github.com/gorilla/mux", "github.com/julienschmidt/httprouter", "github.com/labstack/echo/v5", "google.golang.org/grpc", "k8s.io/apimachinery",
 	},
 	"picking/sticky": {"github.com/cilium/cilium", "github.com/dgryski/go-rendezvous"},

@@ -6,10 +6,10 @@ import (
 	"strconv"
 	"testing"
 
-	"github.com/go-kratos/kratos/v2/registry"
-	"github.com/go-kratos/kratos/v2/selector"
-	"github.com/go-kratos/kratos/v2/selector/node/direct"
-	"github.com/go-kratos/kratos/v2/selector/wrr"
+	"github.com/go-kratos/kratos/v3/registry"
+	"github.com/go-kratos/kratos/v3/selector"
+	"github.com/go-kratos/kratos/v3/selector/node/direct"
+	"github.com/go-kratos/kratos/v3/selector/wrr"
 
 	"github.com/readdress/readdress/bench/picking"
 )
