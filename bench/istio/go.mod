@@ -5,7 +5,7 @@ go 1.27.0
 require (
 	github.com/readdress/readdress v0.0.0
 	google.golang.org/protobuf v1.36.12
-	istio.io/api v1.32.0-alpha.0.0.20261021173038-97748e4cb005
+	istio.io/api v1.32.2
 	istio.io/istio v0.0.0-20261107013529-19cc19624069
 )
 
