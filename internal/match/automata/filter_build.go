@@ -96,8 +96,12 @@ func (b *FilterBuilder) Compile(e *Priced, expr string) error {
 		return err
 	}
 	b.addTree(expr, tree, e)
-	if e.Regexp == nil { // it is set if e was added to another Filter before
-		e.Regexp, err = compile(expr, tree)
+	if e.Regexp != nil { // e was added to another Filter before
+		return nil
+	}
+	e.Regexp, err = compile(expr, tree)
+	if err == nil {
+		e.mostStates = b.MostStates
 	}
 	return err
 }

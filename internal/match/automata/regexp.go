@@ -48,9 +48,10 @@ type Regexp struct {
 	joins        int // the number of opJoin instructions; see joins.go
 
 	// Few expressions ever need standard or filter, so these are made from expr on first use.
-	expr     string
-	standard lazy[*regexp.Regexp]
-	filter   lazy[*Filter] // nil if the expression has no ^
+	expr       string
+	standard   lazy[*regexp.Regexp]
+	filter     lazy[*Filter] // nil if the expression has no ^
+	mostStates int           // FilterBuilder.MostStates for that filter
 }
 
 // A lazy is a value that is built from an expression on first use.
@@ -100,16 +101,16 @@ func newFallback(expr string) *regexp.Regexp { return regexp.MustCompile(regex.P
 // RulesOut reports whether re is anchored with ^, and a [Filter] shows that it cannot match path.
 // steps bounds the work and is reduced by it, as [Pass.Steps] is. If the steps run out, the result is false.
 func (re *Regexp) RulesOut(path string, steps *int) bool {
-	f := re.filter.get(newAnchoredFilter, re.expr)
+	f := re.filter.get(re.newAnchoredFilter, re.expr)
 	return f != nil && f.rulesOut(path, false, steps)
 }
 
-func newAnchoredFilter(expr string) *Filter {
+func (re *Regexp) newAnchoredFilter(expr string) *Filter {
 	tree, err := regex.ParseTree(expr)
 	if err != nil || !hasAnchor(tree) {
 		return nil
 	}
-	var b FilterBuilder
+	b := FilterBuilder{MostStates: re.mostStates}
 	b.addTree(expr, tree, nil)
 	return b.Filter()
 }
