@@ -40,26 +40,30 @@ const (
 
 // An inst is an instruction of a Regexp. It is a "choice point" if a search can backtrack to it: to try the
 // other way of a split, to end a run elsewhere, or to undo an opCapture.
+//
+// Its size decides how much memory the budget for loading admits, so the fields are ordered to leave no gaps.
 type inst struct {
 	op        opcode
 	assertion syntax.EmptyOp
 	fold      bool // literal, which is in lower case, matches in any case
 	nonEmpty  bool // the run needs at least one character
 	givesBack bool // the run may have to backtrack, because next can match inside it
+	isWide    bool // class.wide is set, which a run thus sees without following the pointer
+
+	slot uint16 // for opCapture, which serves the groups that save does not: the index in search.offsets
 
 	// save is the index in search.offsets at which the current position is stored before the
 	// instruction runs, or -1. It is used for groups that every match passes exactly once. Their
 	// offsets need not be restored on backtracking, because a successful match overwrites them.
 	save   int32
-	slot   int32 // for opCapture, which serves all other groups: the index in search.offsets
 	choice int32 // identifies a choice point or a join in the record of visits; they are numbered from 1
 
 	next, alt  *inst
 	literal    string
 	word, mask uint64     // for opWord: the literal is at pos if load64(text, pos)&mask == word
 	members    *[256]bool // class.bytes of an opRun in a faster form; nil for .* and .+, and for an opLazyRun
-	class      class
-	first      byteSet // the bytes that can come next when a search arrives here; it may have too many
+	class      *class     // of an opChar or a run
+	first      byteSet    // the bytes that can come next when a search arrives here; it may have too many
 }
 
 // succeeds reports whether the instruction is certain to complete the match.
@@ -91,7 +95,7 @@ type translator struct {
 	count        int32   // how many choice points there are so far
 
 	// The copies of a counted repeat, as in (?:\pL+/){500}, share what their class needs outside an inst.
-	classes map[*rune]class // by the first of the ranges
+	classes map[*rune]*class // by the first of the ranges
 	tables  map[byteSet]*[256]bool
 }
 
@@ -102,7 +106,7 @@ func (re *Regexp) translate(tree *syntax.Regexp, prog *syntax.Prog) {
 		mandatory:    make([]bool, tree.MaxCap()+1),
 		insts:        make([]*inst, len(prog.Inst)),
 		choicePoints: make([]int32, len(prog.Inst)),
-		classes:      map[*rune]class{},
+		classes:      map[*rune]*class{},
 		tables:       map[byteSet]*[256]bool{},
 	}
 	t.markMandatory(tree)
@@ -156,7 +160,7 @@ func (t *translator) inst(pc uint32) *inst {
 	case t.isSave(pc): // a second save in a row, as in (a)(b), needs an instruction of its own
 		in.op, next = opNop, pc
 	case source.Op == syntax.InstCapture: // a parenthesis of a group that is not mandatory, as in (a)?
-		in.op, in.slot, in.choice = opCapture, int32(source.Arg), t.choice(pc)
+		in.op, in.slot, in.choice = opCapture, uint16(source.Arg), t.choice(pc)
 	case source.Op == syntax.InstEmptyWidth && syntax.EmptyOp(source.Arg) == syntax.EmptyEndText: // $
 		in.op = opEnd
 		if t.prog.Inst[next].Op == syntax.InstMatch {
@@ -176,7 +180,7 @@ func (t *translator) inst(pc uint32) *inst {
 	case t.isLiteral(pc):
 		next = t.literal(in, pc)
 	default: // one character of a class, or one outside ASCII
-		in.op, in.class = opChar, t.classOf(source)
+		in.op, in.class = opChar, t.sharedClass(source)
 		in.first = in.class.alphabet()
 	}
 	// A single character that can only be ASCII needs no decoding. in.literal stays set, since a search skips to it.
@@ -211,7 +215,8 @@ func (t *translator) isCharLoop(loop, body uint32) bool {
 // run fills in the instruction for a loop over a single character, and returns where the program continues.
 func (t *translator) run(in *inst, loop, body uint32) uint32 {
 	alt, char := &t.prog.Inst[loop], &t.prog.Inst[body]
-	in.choice, in.class = t.choice(loop), t.classOf(char)
+	in.choice, in.class = t.choice(loop), t.sharedClass(char)
+	in.isWide = in.class.wide != nil
 	in.first = in.class.alphabet()
 	if alt.Out == body { // Out is the preferred way, so the loop is greedy
 		in.op = opRun
@@ -236,7 +241,7 @@ const maxLiteral = 200
 // literal fills in the instruction for the longest literal at pc whose letters
 // either all fold or all do not, and returns where the program continues.
 func (t *translator) literal(in *inst, pc uint32) uint32 {
-	first := t.classOf(&t.prog.Inst[pc])
+	first := classOf(&t.prog.Inst[pc])
 	text := make([]byte, 0, 64)
 	for hasLetter := false; t.isLiteral(pc) && len(text) < maxLiteral; pc = t.prog.Inst[pc].Out {
 		char := &t.prog.Inst[pc]
@@ -261,22 +266,22 @@ func (t *translator) literal(in *inst, pc uint32) uint32 {
 
 func folds(char *syntax.Inst) bool { return syntax.Flags(char.Arg)&syntax.FoldCase != 0 }
 
-func (t *translator) classOf(char *syntax.Inst) class {
-	switch len(char.Rune) {
-	case 0:
-		return class{}
-	case 1:
+func classOf(char *syntax.Inst) class {
+	if len(char.Rune) == 1 {
 		return runeClass(char.Rune[0], folds(char))
 	}
-	c, isKnown := t.classes[&char.Rune[0]]
-	if isKnown {
-		return c
+	return newClass(char.Rune)
+}
+
+func (t *translator) sharedClass(char *syntax.Inst) *class {
+	if len(char.Rune) == 0 {
+		return new(class)
 	}
-	c = newClass(char.Rune)
-	if c.wide != nil {
-		t.classes[&char.Rune[0]] = c
+	first := &char.Rune[0]
+	if t.classes[first] == nil {
+		t.classes[first] = new(classOf(char))
 	}
-	return c
+	return t.classes[first]
 }
 
 func (t *translator) tableOf(set byteSet) *[256]bool {

@@ -206,7 +206,7 @@ func (s *search[T]) match(in *inst, pos int) result {
 				for uint(pos) < uint(len(text)) && members[text[pos]] {
 					pos++
 				}
-				if in.class.wide != nil && pos < len(text) && text[pos] >= utf8.RuneSelf {
+				if in.isWide && pos < len(text) && text[pos] >= utf8.RuneSelf {
 					return gaveUp // a class such as \pL needs decoding, which only the second attempt does
 				}
 			}
@@ -338,7 +338,7 @@ func (s *search[T]) memberWidth(in *inst, pos int) int {
 	if pos == len(s.text) {
 		return 0
 	}
-	c, first := &in.class, s.text[pos]
+	c, first := in.class, s.text[pos]
 	if first < utf8.RuneSelf {
 		if c.bytes.has(first) {
 			return 1
