@@ -100,7 +100,7 @@ func budgetOfLint(steps []step, isUntrusted bool) *automata.Budget {
 	if isUntrusted {
 		size = min(size, regex.UntrustedLintBytes)
 	}
-	return new(automata.NewBudget(regex.Limits{}, defaultMaxRegexps+size/bytesPerBudget))
+	return new(automata.NewBudgetOfLint(regex.Limits{}, defaultMaxRegexps+size/bytesPerBudget))
 }
 
 // covers reports whether t matches every URL that later matches. samples are those of later.

@@ -69,6 +69,7 @@ type Budget struct {
 	steps         int   // a separate account for ruling expressions out; see the second half of the file
 	flatRateUnits int64 // how many of the units may still be spent on flat rates; see payFlatRate
 
+	paysAllWork   bool  // see NewBudgetOfLint
 	isSpeculating bool  // see BeginSpeculation
 	refund        int64 // the units that EndSpeculation gives back
 }
@@ -83,6 +84,15 @@ func NewBudget(limits regex.Limits, expressions int) Budget {
 	each := int64(limits.OrDefaults().Budget)
 	total := each * min(int64(expressions), math.MaxInt64/each)
 	return Budget{units: total, steps: int(min(max(total/unitsPerStep, fewestSteps), mostSteps)), flatRateUnits: total / 64}
+}
+
+// NewBudgetOfLint is like NewBudget, but each search pays for the work that it has done. That is far less than the worst
+// case for an ordinary expression, and can be several times more for one such as .*.*.*x on a short path.
+func NewBudgetOfLint(limits regex.Limits, expressions int) Budget {
+	b := NewBudget(limits, expressions)
+	b.flatRateUnits = 0
+	b.paysAllWork = true
+	return b
 }
 
 // SpentSince returns the units that b has paid, filter steps included, since earlier was copied from it.
@@ -196,7 +206,7 @@ func (b *Budget) appendCounting(dst []int, e *Priced, q *Query) (_ []int, ok boo
 // worstCase for each of them, or at one worstCase if there was no match.
 func (b *Budget) pay(m *meter, worstCase int64) {
 	cost, searches := costOf(m.spent), max(m.matches, 1)
-	if searches <= m.coveredUpTo {
+	if searches <= m.coveredUpTo && !b.paysAllWork {
 		most := int64(searches) * worstCase
 		cost = min(cost, most)
 		if b.isSpeculating { // take the whole cap as the deposit
