@@ -60,7 +60,8 @@ type Options struct {
 	//     refuses any hook but AfterLocation, any action that changes the host, port or scheme, and text that may
 	//     spell a hidden dot-segment such as "..%2F". A redirect may still lead to another site.
 	//   - The expressions of a program or a list may cost 650,000 instructions to load, however long they are.
-	//     Its text may have 1 MiB, in which each rule counts 32 bytes more.
+	//     A letter beyond ASCII takes six or more of those, for its escapes. The text of the rules may have 1 MiB,
+	//     in which each rule counts 32 bytes more.
 	//   - MaxLength defaults to 16 KiB, and also limits each path or query that is built on the way to the result.
 	//
 	// The manual has [a whole service] that takes such rules.
