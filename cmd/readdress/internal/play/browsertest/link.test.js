@@ -33,8 +33,11 @@ test('a link leaves out the password of the URL, and nothing else of it', async 
       assert.equal((await decode(fragment, [], LIMIT)).state.url, form.replace('PASSWORD', 'omitted'));
     }
   }
-  for (const form of ['https://me:PASSWORD@shop.example/a@b.example', 'curl "https://me:PASSWORD@shop.example"', 'https://https://me:PASSWORD@a.example']) {
-    for (const password of ['hunter2', '2024#pw', '12/pw', 'p@ss#1', 'p@ss/w']) {
+  for (const form of [
+    'https://me:PASSWORD@shop.example/a@b.example', 'curl "https://me:PASSWORD@shop.example"', 'https://https://me:PASSWORD@a.example',
+    'https://me:PASSWORD@localhost:8080/?email=a@b.example',
+  ]) {
+    for (const password of ['hunter2', '2024#pw', 'p@ss#1', 'p@ss.word:1', 'hun://ter2']) {
       const { fragment } = await encode({ url: form.replace('PASSWORD', password), files: [] }, [], LIMIT);
       assert.equal((await decode(fragment, [], LIMIT)).state.url, form.replace('PASSWORD', 'omitted'));
     }
@@ -43,6 +46,7 @@ test('a link leaves out the password of the URL, and nothing else of it', async 
   for (const url of [
     'https:', 'https://h:', 'h:80/a@b', 'http://me@h:80/a@b', 'http://[::1]:80/a@b', 'me@[::1]/', 'h/a:b@c', 'h?a=http://b:c@d', '/a:b',
     'shop.example:8080/users/me@b.example', 'http://localhost:8080/me@b.example', 'web:80/@scope.js', '"http://web:80"',
+    'http://web:80/img/logo@2x.png', 'http://web:8080/?email=bob@mail.example', 'shop.example/go/https://a.example:x/b', 'web:80#/a@b',
   ]) {
     assert.equal((await encode({ url, files: [] }, [], LIMIT)).redacted, false, url);
   }

@@ -40,7 +40,8 @@ test('values and private keys are left out, and the objects beside them stay', (
     'kind: List\nitems:\n- kind: Secret\n  stringData:\n    a: |\nhunter2\nb: hunter2\n',
     'kind: List\nitems:\n- kind: Secret\n  data:\na: hunter2\n    b: hunter2\n',
     'kind: Secret\nstringData:\n  a: |\n    !hunter2\n  b: |\n    - &hunter2\n',
-    'kind: Secret\nstringData:\n  a: |\n    b\n---\n    hunter2\n  c: hunter2\n',
+    'kind: Secret\nstringData:\n  a: &k |\n    - &hunter2\n',
+    'objects:\n- kind: Secret\n  data: hunter2\n',
     'kind: Secret\n# echo -n hunter2 | base64\ndata:\n  a: b\n',
     '{"kind":"Secret","metadata":{"name":"a"},"data":{"a"\n: "hunter2"}}\n',
     '{"kind":"Secret","metadata":{"name":"a"},"data":{"pass\nword": "hunter2"}}\n',
@@ -81,6 +82,11 @@ test('a block scalar goes with its last line, so that the file stays valid', () 
   assert.deepEqual(withoutSecrets(text), { text: 'kind: Secret\nstringData:\n  a: "omitted"\n\n\n\ntype: Opaque\n', doubts: [] });
 });
 
+test('an indented document behind a Secret stays', () => {
+  const other = '---\n  data:\n    a: b\n  kind: ConfigMap\n';
+  assert.deepEqual(withoutSecrets(`kind: Secret\ndata:\n  a: b\n${other}`), { text: `kind: Secret\ndata:\n  a: "omitted"\n${other}`, doubts: [] });
+});
+
 test('text without a Secret stays as it is', () => {
   for (const text of [
     'data: {a: b}\n"kind": \'ConfigMap\' # the options\n',
@@ -101,6 +107,7 @@ test('the lines are named where more than the values of a Secret may be gone', (
     ['kind: ConfigMa\ndata:\n  a: b\n  c: d\n', 3, 4],
     ['kind: Secret\ndata:\n  a: b\n    kind: Ingress\n    spec: {}\n', 3, 5],
     ['kind: Secret\ndata: {a: b,\nkind: Ingress\n', 2, 3],
+    ['kind: Secret\n# namespace: prod\ndata:\n  a: b\n', 2, 2],
     ['kind: Secret\nmetadata:\n  annotations:\n    note: "Customer data: keep"\n', 4, 4],
     ['a: |\n  -----BEGIN PRIVATE KEY-----\n  b\n  return 403;\nc: d\n', 2, 4],
   ]) {

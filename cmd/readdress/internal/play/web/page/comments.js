@@ -1,8 +1,9 @@
 // Finds the values of a Secret that stand in comments, or that have lost their #. See secrets.js for the terms.
 
 /**
- * Returns the cuts for a run of comments that stands directly above a Secret's values, among them or behind them.
- * Such a comment often has an old value, or a decoded one, as in `# echo -n hunter2 | base64`.
+ * Returns the cuts for a run of comments, which often have an old value or a decoded one, as in
+ * `# echo -n hunter2 | base64`. Those among a Secret's values go, and so do those between its `data` and the
+ * key above. Those behind the values may be about the next key, and go only if they look like values.
  * @param {Comments} run @param {string} text
  * @param {Set<Field>} containers @param {Set<Field>} removed the fields that are left out
  * @returns {Cut[]}
@@ -17,11 +18,11 @@ export function commentsOnValues({ after, before, lines }, text, containers, rem
   const cuts = [];
   for (const { start, end, column } of lines) {
     const comment = text.slice(start, end);
-    const isInside = isAboveData || isBetweenValues || column > container.column;
+    const isInside = isBetweenValues || followsValues && column > container.column;
     const beginsOtherObject = !isInside && /^#+ ?(?:apiVersion|kind):/.test(comment);
     if (beginsOtherObject) break;
     const looksLikeValue = /^#+(?:\s\s|\s?[\w.-]+:)/.test(comment); // `#   b`, or `# a: b`
-    if (isInside || looksLikeValue) cuts.push({ start, end, replacement: '', isCertain: isInside });
+    if (isInside || isAboveData || looksLikeValue) cuts.push({ start, end, replacement: '', isCertain: isInside });
   }
   return cuts;
 }

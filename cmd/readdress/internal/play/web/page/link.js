@@ -6,29 +6,20 @@ const PREFIX = '#v1.';
 const MAX_LENGTH = 500_000; // browsers refuse URLs from about a megabyte
 const MAX_FILES = 5000;
 
-/** All that stands before the user's name: a scheme, which may be mistyped or follow `curl "`, or only spaces. */
-const BEFORE_USER = /^(?:[^@?#]*:\/\/|\s*(?:[\w+.-]*\/\/|https?:\/?)?)/i;
+/** What stands before the user's name: a scheme, which may be mistyped, doubled, in quotes or behind `curl`. */
+const SCHEME = /^\s*(?:curl\s+)?["']?(?:(?:[\w+.-]*:?\/\/)+|https?:\/?)?/i;
 const USER = /^(?:[^:/?#[]|\[[^\]]*\])*/;
-/** A password that ends where a host with a dot plainly begins, whatever it has in it. */
-const UP_TO_HOST = /^:.*?[^/](?=@[\w-]+\.[\w.-]+(?:[:/?#"'\s]|$))/;
-/** A password up to the last @ of the authority, or up to the first @ behind a slash, or one that is still being typed. */
-const UP_TO_AT = /^:(?:[^/?#]*(?=@)|[^@]*@[^/?#]*(?=@)|[^@]*(?=@)|[^/?#]*)/;
+/** Digits that end the host, as in web:80/a@b. In bob:12#3@web they begin a password. */
+const PORT = /^:\d*(?:[/?]|#(?![^/?]*@)|["'\s]*$)/;
+/** A password ends at the last @ before the path. It may also have a slash, or its @ may not have been typed yet. */
+const PASSWORD = /^:(?:[^/?]*(?=@)|[^@]*@[^/?#]*(?=@)|[^@]*(?=@)|[^/?#]*)/;
 
-/**
- * Leaves out the password of a URL as it was typed. It may have a slash that is not escaped, and the @ behind it may
- * not have been typed yet. Digits alone are taken for a port, as in web:80/a@b, unless a name without a dot stands
- * before them, and an @ with a dotted host follows, as in bob:12/34@shop.example.
- * @param {string} url
- */
+/** Leaves out the password of a URL as it was typed. @param {string} url */
 function withoutPassword(url) {
-  const before = BEFORE_USER.exec(url)?.[0] ?? '';
-  const user = USER.exec(url.slice(before.length))?.[0] ?? '';
-  const rest = url.slice(before.length + user.length);
-  const mayBePort = /^:\d*(?:[/?#]|["'\s]*$)/.test(rest);
-  const isPlainlyHost = /[.[]|^localhost$/i.test(user);
-  const reachesHost = UP_TO_HOST.test(rest);
-  if (mayBePort && (isPlainlyHost || !reachesHost)) return url;
-  return before + user + rest.replace(reachesHost ? UP_TO_HOST : UP_TO_AT, ':omitted');
+  const scheme = SCHEME.exec(url)?.[0] ?? '';
+  const user = USER.exec(url.slice(scheme.length))?.[0] ?? '';
+  const rest = url.slice(scheme.length + user.length);
+  return PORT.test(rest) ? url : scheme + user + rest.replace(PASSWORD, ':omitted');
 }
 
 /**

@@ -25,10 +25,8 @@ const STRING = new RegExp(String.raw`${QUOTED}(?=\s*(?:[,}\]#]|$))`, 'y');
 const BLOCK = { key: /[^{#]*?:(?=\s|$)/y, plain: /.*/sy };
 const FLOW = { key: /[^,:{}[\]#]*:(?=[\s"'{[]|$)/y, plain: /[^,{}[\]]*/y };
 const KEY_WITHOUT_COLON = /kind\b:?|apiVersion\b:?|(?:metadata|data|stringData|spec)(?::|(?=\s*$))/y;
-const ANCHOR_OR_TAG = /(?:[&!][\w!.-]*(?:\s+|$)){1,2}(?=[{[#]|$)/y;
+const ANCHOR_OR_TAG = /(?:[&!][\w!.-]*(?:\s+|$)){1,2}(?=[{[#|>]|$)/y;
 const SEPARATOR = /(?:---|\.\.\.)(?=\s|$)/y;
-/** A separator that has been pasted into a value, so that the indented lines of the same object follow. */
-const STRAY_SEPARATOR = /^---(?=[ \t]*\r?\n +(?!apiVersion|kind|metadata|spec|[-{["'#\s]))/gm;
 const RULE = /-{2,}\s*$/y; // a separator that is indented or mistyped, which is skipped
 const DASHES = /-(?:\s+-)*(?:\s+|$)/y;
 const SPACE = /\s*/y;
@@ -62,6 +60,7 @@ class Reader {
   /** @type {Comments | undefined} */
   #run;
   #isAfterComma = false; // or after an opening bracket
+  #isInQuotes = false; // the newest field leaves them open, as when a line break splits a string of JSON
 
   /** @param {string} line @param {number} offset */
   readLine(line, offset) {
@@ -118,8 +117,7 @@ class Reader {
   /** Indentation ends a bracket that was left open, as in `data: {a: b` above the next key. */
   #leaveUnclosedBrackets() {
     const isPunctuation = /^(?:[}\]:]|,\s*\S)/.test(this.#line.slice(this.#at));
-    const isInQuotes = /^"[^"]*$/.test(this.#previous?.scalar ?? ''); // a line break has split a string of JSON
-    const goesOn = isPunctuation || isInQuotes || this.#isAfterComma || Boolean(this.#waiting);
+    const goesOn = isPunctuation || this.#isInQuotes || this.#isAfterComma || Boolean(this.#waiting);
     for (let inner = this.#open.at(-1); inner?.bracket && inner.column >= this.#column; inner = this.#open.at(-1)) {
       // A bracket in a block scalar is only text, and may well end with a comma and never be closed.
       const staysOpen = inner.isInText ? isPunctuation : goesOn;
@@ -175,6 +173,7 @@ class Reader {
     this.#take(SPACE);
     this.#waiting = key && !hasScalar ? field : undefined;
     this.#isAfterComma = false;
+    this.#isInQuotes = /^"[^"]*$/.test(field.scalar);
     return field;
   }
 
@@ -261,8 +260,7 @@ export function isBlockScalar(field) {
 /** Returns the fields and the comments of a text in their order. It takes linear time. @param {string} text */
 export function outline(text) {
   const reader = new Reader();
-  const lines = text.replace(STRAY_SEPARATOR, '   ').matchAll(/[^\r\n]+/g);
-  for (const line of lines) reader.readLine(line[0], line.index);
+  for (const line of text.matchAll(/[^\r\n]+/g)) reader.readLine(line[0], line.index);
   for (const { parent, end } of reader.fields.toReversed()) {
     if (parent) parent.end = Math.max(parent.end, end);
   }

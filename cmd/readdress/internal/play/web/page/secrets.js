@@ -123,7 +123,9 @@ class Search {
    * Tells a manifest from a reference such as `{kind: Secret, name: a}`, from labels such as
    * `{kind: web, data: public}`, and from prose. @param {Field} field
    */
-  #isInManifest({ mapping: { fields }, owner }) {
+  #isInManifest({ mapping, owner }) {
+    const { fields } = mapping;
+    if (kindOf(mapping) === 'Secret' && fields.has('data')) return true;
     const hasType = fields.has('kind') || fields.has('apiversion');
     if (isMap(fields.get('metadata')) || hasType && isMap(fields.get('data'))) return true;
     return owner ? owner.name === 'items' : hasType || !this.#isComment;
