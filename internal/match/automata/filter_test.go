@@ -188,3 +188,16 @@ func TestLaterFiltersOfALargeRepeatAreSmallAndMissNothing(t *testing.T) {
 		}
 	}
 }
+
+func TestMostStatesAlsoLimitsTheLaterFilterOfAnExpression(t *testing.T) {
+	b, e, steps := FilterBuilder{MostStates: FewStates}, new(Priced), manySteps
+	if err := b.Compile(e, `^/\w{1000}`); err != nil {
+		t.Fatal(err)
+	}
+	if !e.RulesOut("/-", &steps) {
+		t.Error("a path that differs early is not ruled out")
+	}
+	if states := max(b.Filter().states, e.filter.value.states); states > 2*FewStates {
+		t.Errorf("got %d states", states)
+	}
+}

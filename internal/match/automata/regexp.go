@@ -33,6 +33,7 @@ const (
 	// Beyond these limits a search is "too large" for a Regexp; see the package comment.
 	maxStates       = 1 << 18 // Regexp.choicePoints × positions in the text, in a search without a limit
 	maxInstructions = 1 << 15 // the largest Regexp.size
+	maxGroups       = 1 << 14 // so that inst.slot fits; a group under {0} takes no instruction
 )
 
 // A Regexp is a compiled regular expression. It is immutable and safe for concurrent use.
@@ -88,7 +89,7 @@ func compile(expr string, tree *syntax.Regexp) (*Regexp, error) {
 		size:     len(prog.Inst),
 		expr:     expr,
 	}
-	if len(prog.Inst) <= maxInstructions {
+	if len(prog.Inst) <= maxInstructions && re.groups <= maxGroups {
 		re.translate(tree, prog)
 	}
 	return re, nil

@@ -256,3 +256,14 @@ func BenchmarkCompile(b *testing.B) {
 			cost.Repeat(func() { _, _ = Compile(c.expr) }))
 	}
 }
+
+func TestAGroupBehindVeryManyThatTakeNoInstructions(t *testing.T) {
+	expr := "^/(?:" + strings.Repeat("()", 1<<15) + "){0}(a)?b"
+	re, err := Compile(expr)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if !slices.Equal(re.AppendStringMatches(nil, "/ab", 1), regexp.MustCompile(expr).FindStringSubmatchIndex("/ab")) {
+		t.Error("the offsets differ from those of package regexp")
+	}
+}
