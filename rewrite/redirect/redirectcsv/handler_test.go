@@ -266,6 +266,8 @@ func TestAPathThatBrowsersTakeForAHostGetsNoToken(t *testing.T) {
 func TestEachFaultBeginsWithItsLineInTheOrderOfTheFile(t *testing.T) {
 	_, err := Parse([]byte("from,to\n/a,/b\n/a,/c\n/d,ftp://e\n/f,\"/g\n"))
 	assert.Regexp(t, `^line 3: line 2 redirects .*\nline 4: .*\nline 5: .*put the whole cell in quotes`, err.Error())
-	_, err = Parse([]byte("from,to\n/a,/b\n/caf\xe9,/c\n"))
-	assert.ErrorContains(t, err, "line 3: the text is not UTF-8")
+	for _, file := range []string{"from,to\n/a,/b\n/caf\xe9,/c\n", "from,to\r/a,/b\r/caf\x8e,/c\r"} {
+		_, err = Parse([]byte(file))
+		assert.ErrorContains(t, err, "line 3: the text is not UTF-8")
+	}
 }

@@ -60,7 +60,7 @@ func TestTheEndOfAnAddressIsNotTakenForAFlag(t *testing.T) {
 
 func TestACellThatIsMeantAsAStatusIsRefused(t *testing.T) {
 	for _, cell := range []string{
-		"302.5", "302,5", "Found", "R=302", "[R=302,L]", "302!", "'302", "3O2", "HTTP 302", "HTTP/1.1 302 Found", "302-temporary", "302: Found",
+		"302.5", "302,5", "Found", "R=302", "R302", "[R=302,L]", "302!", "'302", "3O2", "HTTP 302", "HTTP/1.1 302 Found", "302-temporary", "302: Found",
 		"301/302", "See Other", "Gone", "TEMPORARY_REDIRECT", "MovedTemporarily", "StatusFound", "Redirect 307",
 	} {
 		for _, name := range []string{"code", "type", "Redirect type", "HTTP code"} {

@@ -76,13 +76,13 @@ type file struct {
 // any of them, so the comma wins a tie, and wherever it leaves pairs of addresses.
 func readFile(data []byte) (f file) {
 	text := textfile.Decode(data)
+	if !strings.Contains(text, "\n") {
+		text = strings.ReplaceAll(text, "\r", "\n") // as in Excel's CSV for the Macintosh
+	}
 	beginsWithNUL := strings.Contains(text[:min(2, len(text))], "\x00") // as UTF-32 does, and UTF-16 without its mark
 	if beginsWithNUL || !utf8.ValidString(text) {
 		f.faults.AddAt(firstDamagedLine(text), "the text is not UTF-8, or has a damaged character: check that the file is complete, and save it as CSV UTF-8")
 		return f
-	}
-	if !strings.Contains(text, "\n") {
-		text = strings.ReplaceAll(text, "\r", "\n") // as in Excel's CSV for the Macintosh
 	}
 	best := -1
 	for _, separator := range ",;\t" {

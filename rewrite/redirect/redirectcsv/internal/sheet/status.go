@@ -32,7 +32,7 @@ func isGone(cell string) bool { return strings.HasPrefix(cell, "410") && isStatu
 var statusWord = regexp.MustCompile(`(?i)^(?:moved )?(temp|perm)(?:orary|orarily|anent|anently)?(?: redirect)?$`)
 
 const (
-	statusNumber = `(?:3[0o]\d|410)(?:[.,]\d+)?` // also with the letter o for a zero
+	statusNumber = `r?(?:3[0o]\d|410)(?:[.,]\d+)?` // also with Apache's R, and with the letter o for a zero
 	statusPhrase = `found|gone|see.?other|temp(?:or\pL+)?|perm(?:anen\pL+)?`
 	statusFiller = `http(?:/[\d.]+)?|status|code|redirect(?:ion)?|moved?|r ?=|[^\pL\d]`
 	apacheFlags  = `l|nc|ne|qsa`
