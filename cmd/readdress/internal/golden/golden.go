@@ -128,8 +128,8 @@ func blankKey(item *document.Node) string {
 	for key, value := range item.Members() {
 		name := key.Text()
 		isExpectation := slices.Contains([]string{"url", "backend", "backends", "redirect", "status", "error"}, name)
-		isEmptyAddress := (name == "url" || name == "redirect") && value.Kind() == document.String && value.Text() == ""
-		if isExpectation && value.IsBlank() || isEmptyAddress {
+		isEmptyText := value.Kind() == document.String && value.Text() == ""
+		if isExpectation && (value.IsBlank() || isEmptyText) {
 			return name
 		}
 	}

@@ -127,13 +127,14 @@ func TestAValueThatWouldNotBeCheckedAsItIsWrittenIsRefused(t *testing.T) {
 		"url: http://h/a\n  backend:":     "backend has no value",
 		"url: http://h/a\n  status:":      "status has no value",
 		"<<: {url: ~}\n  status: 404":     "url has no value",
+		"url: http://h/a\n  backend: ''":  "backend has no value",
 		"url:":                            "table:4:3: nothing is expected",
 
 		"status: 404.0\n  name:\n  headers:":                "",
 		"backends: {x: 12.5, z: 87.5}":                      "",
 		"<<: {url: ~}\n  url: http://h/a":                   "",
 		"<<: {url: http://h/a}\n  url: null\n  status: 404": "",
-		"url: http://h/a\n  status: 0\n  error: ''":         "",
+		"url: http://h/a\n  status: 0\n  error: null":       "",
 	} {
 		_, err := Parse("table", []byte(head+"  "+rest))
 		if (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
