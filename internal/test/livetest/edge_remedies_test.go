@@ -153,7 +153,7 @@ func TestLiveEdgeRedirectsADoubleSlash(t *testing.T) {
 }
 
 func TestLiveEdgeThatMergesSlashes(t *testing.T) {
-	merging := "rewritehttp." + advised(t, "Handler(nil, &rewrite.Input{MergeSlashes: true}, mux)")
+	merging := advised(t, "rewritehttp.Handler(nil, &rewrite.Input{MergeSlashes: true}, mux)")
 	beside(t, func(t *testing.T, e *edge, isNginx bool) {
 		assert.Equal(t, "5", e.outcome(e.postTo("/shop//upload")))
 		assert.Contains(t, e.page("//shop/a//b"), " shop.example/a/b")
