@@ -4,7 +4,7 @@ go 1.27.0
 
 require (
 	github.com/caddyserver/caddy/v2 v2.11.9
-	github.com/readdress/readdress v0.0.0-20270110051942-ed600e34ee07
+	github.com/readdress/readdress v0.0.0-20270110053150-eb1fdf47f496
 	github.com/stretchr/testify v1.12.1
 )
 
