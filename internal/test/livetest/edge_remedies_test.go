@@ -85,7 +85,7 @@ func TestLiveEdgeWithIPHash(t *testing.T) {
 	clientIP := recipe[strings.Index(recipe, "func clientIP"):]
 	edits := []edit{
 		after("upstream shop {", " "+advised(t, "ip_hash")+";"),
-		after("shop := new(splithttp.Pool)\n", advised(t, "shop.SessionOf")+" = clientIP\n"), declaring(clientIP), importing("net"),
+		after("shop := new(splithttp.Pool)\n", advised(t, "shop.SessionOf = clientIP")+"\n"), declaring(clientIP), importing("net"),
 	}
 	var choices [][]string // of nginx and of the program
 	beside(t, func(t *testing.T, e *edge, _ bool) {
