@@ -78,6 +78,8 @@ func warnIf(needsAction bool) Severity {
 	return Note
 }
 
+var pathTypes = []string{"Exact", "Prefix", "ImplementationSpecific"}
+
 func (w *walker) path(at Source, host string, p Path) {
 	if p == (Path{}) {
 		w.report(Warning, CodeNoBackend, at, "a path that is null, or has no backend, is skipped")
@@ -88,11 +90,9 @@ func (w *walker) path(at Source, host string, p Path) {
 		rule.Path = "/"
 		w.report(warnIf(p.Type == "Exact" || p.Type == "Prefix"), CodeNoPath, at, `the path is missing and defaults to "/"`)
 	}
-	switch p.Type {
-	case "Exact", "Prefix", "ImplementationSpecific", "":
-	default:
+	if p.Type != "" && !slices.Contains(pathTypes, p.Type) {
 		advice := "write Exact, Prefix or ImplementationSpecific"
-		if meant := names.Mistyped(p.Type, []string{"Exact", "Prefix", "ImplementationSpecific"}); meant != "" {
+		if meant := names.Mistyped(p.Type, pathTypes); meant != "" {
 			advice = "did you mean " + meant + "?"
 		}
 		w.report(Warning, CodePathType, at, "pathType %.64q is unknown, so the path is read as a prefix: %s", p.Type, advice)
