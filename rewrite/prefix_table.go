@@ -123,7 +123,8 @@ func (f *fuser) table(t *prefixTable, p position) int32 {
 	after := position{step: t.end, form: pathForm{"", slashRest, p.form.isRebuilt}, spelled: p.spelled}
 	to := [numOutcomes]position{after, after, after, after}
 	if t.hasLast {
-		to[onMatch].step, to[onMatch].skipStages = len(f.steps), f.stagesAfter(p.step)
+		to[onMatch].step = len(f.steps)
+		to[onMatch].skipStages = f.stagesAfter(p.step)
 	}
 	return f.branch(inst{op: codeTable, text: p.form.text, rest: p.form.rest, table: t}, p.step, to)
 }

@@ -63,7 +63,8 @@ type walker struct {
 
 func (l *List) findLoops(exprs *regex.Cache) rewrite.RuleErrors {
 	thrifty := *l
-	thrifty.limits.Budget, thrifty.maxPassedOver = automata.NewBudgetOfLint(l.limits.Pricer.Limits, 1), passedOverPerHop
+	thrifty.limits.Budget = automata.NewBudgetOfLint(l.limits.Pricer.Limits, 1)
+	thrifty.maxPassedOver = passedOverPerHop
 	thrifty.limits.MaxLength = min(l.limits.MaxLength, bytesPerHop)
 	w := walker{list: &thrifty, hops: hopsPerRule * len(l.rules), followed: map[visit]bool{}, reported: map[int]bool{}}
 	w.work = l.totalWork()

@@ -55,7 +55,8 @@ func divided(n *yaml.Node, content []*yaml.Node) (outer []*yaml.Node) {
 			alias := &yaml.Node{Kind: yaml.AliasNode, Alias: resolve(m.key), Line: m.key.Line, Column: m.key.Column}
 			outer = append(outer, alias, m.value)
 		case hasOnlyTexts && m.key.ShortTag() != "!!str": // the outer keys decide whether an any gets a map[any]any
-			outer, hasOnlyTexts = append(outer, pair...), false
+			outer = append(outer, pair...)
+			hasOnlyTexts = false
 		default:
 			own = append(own, pair...)
 		}

@@ -33,7 +33,8 @@ func (f *File) parseYAML() ([]*Node, *Error) {
 		return nil, fault
 	}
 	c := converter{file: f, anchors: make(map[*yaml.Node]anchor)}
-	f.overrides, f.aliasItems = make(map[member]*Override), make(map[listItem]int32)
+	f.overrides = make(map[member]*Override)
+	f.aliasItems = make(map[listItem]int32)
 	var documents []*Node
 	err := eachDocument(f.text, func(document *yaml.Node) {
 		c.document++

@@ -160,7 +160,9 @@ func (t *translator) inst(pc uint32) *inst {
 	case t.isSave(pc): // a second save in a row, as in (a)(b), needs an instruction of its own
 		in.op, next = opNop, pc
 	case source.Op == syntax.InstCapture: // a parenthesis of a group that is not mandatory, as in (a)?
-		in.op, in.slot, in.choice = opCapture, uint16(source.Arg), t.choice(pc)
+		in.op = opCapture
+		in.slot = uint16(source.Arg)
+		in.choice = t.choice(pc)
 	case source.Op == syntax.InstEmptyWidth && syntax.EmptyOp(source.Arg) == syntax.EmptyEndText: // $
 		in.op = opEnd
 		if t.prog.Inst[next].Op == syntax.InstMatch {
@@ -180,7 +182,8 @@ func (t *translator) inst(pc uint32) *inst {
 	case t.isLiteral(pc):
 		next = t.literal(in, pc)
 	default: // one character of a class, or one outside ASCII
-		in.op, in.class = opChar, t.sharedClass(source)
+		in.op = opChar
+		in.class = t.sharedClass(source)
 		in.first = in.class.alphabet()
 	}
 	// A single character that can only be ASCII needs no decoding. in.literal stays set, since a search skips to it.
@@ -215,7 +218,8 @@ func (t *translator) isCharLoop(loop, body uint32) bool {
 // run fills in the instruction for a loop over a single character, and returns where the program continues.
 func (t *translator) run(in *inst, loop, body uint32) uint32 {
 	alt, char := &t.prog.Inst[loop], &t.prog.Inst[body]
-	in.choice, in.class = t.choice(loop), t.sharedClass(char)
+	in.choice = t.choice(loop)
+	in.class = t.sharedClass(char)
 	in.isWide = in.class.wide != nil
 	in.first = in.class.alphabet()
 	if alt.Out == body { // Out is the preferred way, so the loop is greedy

@@ -134,7 +134,8 @@ func appendCharacter(text []byte, r rune) []byte {
 func appendFolded(ranges []rune, first, last rune) []rune {
 	ranges = append(ranges, first, last)
 	for _, c := range otherCases() {
-		isInside, leadsOutside := first <= c.of && c.of <= last, c.other < first || c.other > last
+		isInside := first <= c.of && c.of <= last
+		leadsOutside := c.other < first || c.other > last
 		switch end := &ranges[len(ranges)-1]; {
 		case !isInside || !leadsOutside:
 		case c.other == *end+1:
