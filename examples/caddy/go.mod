@@ -4,7 +4,7 @@ go 1.27.0
 
 require (
 	github.com/caddyserver/caddy/v2 v2.11.9
-	github.com/readdress/readdress v0.0.0-20270110053150-eb1fdf47f496
+	github.com/readdress/readdress v0.0.0-20270110070940-a195d5c69c9d
 	github.com/stretchr/testify v1.12.1
 )
 

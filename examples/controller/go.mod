@@ -9,7 +9,7 @@ require (
 	github.com/pires/go-proxyproto v0.16.0
 	github.com/prometheus/client_golang v1.25.0
 	github.com/prometheus/procfs v0.23.0
-	github.com/readdress/readdress v0.0.0-20270110053150-eb1fdf47f496
+	github.com/readdress/readdress v0.0.0-20270110070940-a195d5c69c9d
 	github.com/stretchr/testify v1.12.1
 	github.com/tg123/go-htpasswd v1.2.5
 	golang.org/x/net v0.65.0
